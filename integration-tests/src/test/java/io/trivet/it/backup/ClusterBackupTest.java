@@ -14,7 +14,7 @@ import io.trivet.it.process.Folder;
 import io.trivet.it.process.KvCommand;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
-import io.trivet.raft.peer.FreePort;
+import io.trivet.raft.peer.PortLease;
 import io.trivet.storage.repository.FolderStore;
 import io.trivet.storage.repository.LogArchive;
 import io.trivet.storage.repository.Moment;
@@ -42,6 +42,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -55,7 +56,8 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("servers")
 final class ClusterBackupTest {
-  private static final int PORT = Integer.getInteger("trivet.basePort", FreePort.any() - 10_000);
+  @AutoClose private static final PortLease LEASE = PortLease.block();
+  private static final int PORT = LEASE.first();
   private static final String ADDRESS = "127.0.0.1:" + PORT;
 
   /// Of the shards 1, 2 and 3.

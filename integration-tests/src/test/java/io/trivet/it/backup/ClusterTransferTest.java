@@ -3,14 +3,13 @@ package io.trivet.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.it.cluster.ProcessCluster;
 import io.trivet.it.group.Patience;
 import io.trivet.it.process.Folder;
 import io.trivet.it.process.KvCommand;
 import io.trivet.it.process.NodeProcess;
-import io.trivet.it.process.ServerProcess;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
-import io.trivet.raft.peer.FreePort;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.FolderStore;
 import io.trivet.storage.repository.LogArchive;
@@ -28,7 +27,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,27 +42,26 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClusterTransferTest {
   private static final int RESTORES = Integer.getInteger("trivet.restores", 5);
   private static final int NODES = 3;
-  private static final int HEAP_MB = 256;
   private static final long BALANCE = 1_000;
   private static final List<String> ACCOUNTS =
       IntStream.range(0, 60).mapToObj(i -> "account:" + i).toList();
 
-  private final int basePort = FreePort.any() - 10_000;
-  private final List<ServerProcess> nodes = new ArrayList<>();
   private final AtomicLong sent = new AtomicLong();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
 
-  @AfterEach
-  void stop() {
-    nodes.forEach(ServerProcess::close);
+  @AutoClose private ProcessCluster cluster;
+
+  @BeforeEach
+  void configure() {
+    cluster = new ProcessCluster(folder);
   }
 
   @Test
   void everyBackupExportAndRestoreKeepsTheTotal() throws IOException {
     startCluster("--copies=2");
-    try (Wire wire = Wire.connect(port(1))) {
+    try (Wire wire = Wire.connect(cluster.port(1))) {
       for (String account : ACCOUNTS) {
         Patience.until(() -> "a write", () -> !wire.call("SET", account, "" + BALANCE).isError());
       }
@@ -70,36 +69,53 @@ final class ClusterTransferTest {
     Path export = folder.resolve("running.rdb");
     long firstMs;
     long lastMs;
-    try (Clients clients = new Clients(this::transfer, port(1), port(2), port(3))) {
-      Tool.backup(place(), "--from", address(1), "--no-digests").success();
+    try (Clients clients =
+        new Clients(this::transfer, cluster.port(1), cluster.port(2), cluster.port(3))) {
+      Tool.backup(place(), "--from", cluster.address(1), "--no-digests").success();
       firstMs = System.currentTimeMillis();
-      Tool.export(export, "--from", address(2)).success();
-      done("failover", address(1), "--shard", "2");
+      Tool.export(export, "--from", cluster.address(2)).success();
+      done("failover", cluster.address(1), "--shard", "2");
       clients.awaitMore();
-      Tool.backup(place(), "--from", address(3), "--no-digests").success();
+      Tool.backup(place(), "--from", cluster.address(3), "--no-digests").success();
       clients.awaitMore();
       lastMs = System.currentTimeMillis();
       assertThat(info(1, "cluster_transaction_prefix0")).startsWith("prefix=account:,requests=");
       assertThat(Long.parseLong(info(1, "cluster_transactions_completed"))).isPositive();
       awaitArchives(NODES);
-      done("call", address(1), "--shard", "3", "config", "set", "archive-interval-ms", "600000");
+      done(
+          "call",
+          cluster.address(1),
+          "--shard",
+          "3",
+          "config",
+          "set",
+          "archive-interval-ms",
+          "600000");
       awaitArchives(1);
       clients.awaitMore();
       awaitArchives(1);
-      nodes.forEach(ServerProcess::kill);
+      cluster.kill(1, 2, 3);
     }
     restoreIntoOneNode(export, firstMs, lastMs);
     restoreTheCluster(Instant.ofEpochMilli(lastMs), Instant.ofEpochMilli(firstMs));
     replaceADisk();
-    done("reshard", address(1), "--shard", "1", "--yes");
-    restoreInto(port(1), "--to-time", Instant.ofEpochMilli((firstMs + lastMs) / 2));
+    done("reshard", cluster.address(1), "--shard", "1", "--yes");
+    restoreInto(cluster.port(1), "--to-time", Instant.ofEpochMilli((firstMs + lastMs) / 2));
   }
 
   private void restoreIntoOneNode(Path export, long firstMs, long lastMs) throws IOException {
     try (NodeProcess target = NodeProcess.start(Files.createDirectory(folder.resolve("target")))) {
       importInto(target.port(), export);
       Path stopped = folder.resolve("stopped.rdb");
-      Tool.export(stopped, "--dir", dir(1), "--dir", dir(2), "--dir", dir(3)).success();
+      Tool.export(
+              stopped,
+              "--dir",
+              cluster.directory(1),
+              "--dir",
+              cluster.directory(2),
+              "--dir",
+              cluster.directory(3))
+          .success();
       importInto(target.port(), stopped);
       for (BackupManifest backup : new Repository(new FolderStore(place())).someBackups()) {
         restoreInto(target.port(), "--backup", backup.id());
@@ -125,29 +141,30 @@ final class ClusterTransferTest {
     for (int node = 1; node <= NODES; node++) {
       restoreNode(node, node == NODES ? otherTime : time);
     }
-    nodes.forEach(ServerProcess::launch);
+    ProcessCluster.FIRST_NODES.forEach(cluster::launch);
     Patience.until(
         () -> "a refused handshake; see " + folder,
-        () -> nodes.getLast().log().contains("why=other_cluster"));
-    nodes.getLast().kill();
+        () -> cluster.log(NODES).contains("why=other_cluster"));
+    cluster.kill(NODES);
     restoreNode(NODES, time);
-    nodes.getLast().launch();
-    awaitHealth();
-    assertTotal(port(3), "the restored cluster");
-    assertThat(done("transactions", address(1))).contains("No transaction is prepared.");
+    cluster.launch(NODES);
+    cluster.awaitWhole();
+    assertTotal(cluster.port(3), "the restored cluster");
+    assertThat(done("transactions", cluster.address(1))).contains("No transaction is prepared.");
   }
 
   /// A node without a map has no restore point either, and must still be admitted.
   private void replaceADisk() throws IOException {
-    nodes.getLast().kill();
-    Folder.remove(dir(NODES));
-    nodes.getLast().launch();
-    awaitHealth();
+    cluster.kill(NODES);
+    Folder.remove(cluster.directory(NODES));
+    cluster.launch(NODES);
+    cluster.awaitWhole();
   }
 
   private void restoreNode(int node, Instant time) throws IOException {
-    Folder.remove(dir(node));
-    Tool.restore(place(), "--to-time", time, "--dir", dir(node), "--node", "n" + node).success();
+    Folder.remove(cluster.directory(node));
+    Tool.restore(place(), "--to-time", time, "--dir", cluster.directory(node), "--node", "n" + node)
+        .success();
   }
 
   private String restoreInto(int port, Object... point) throws IOException {
@@ -192,8 +209,8 @@ final class ClusterTransferTest {
   @Test
   void operatorResolvesATransactionWhoseCoordinatorIsDown() throws IOException {
     startCluster("--copies=1");
-    try (Clients clients = new Clients(this::setNewKeys, port(1));
-        Wire wire = Wire.connect(port(2))) {
+    try (Clients clients = new Clients(this::setNewKeys, cluster.port(1));
+        Wire wire = Wire.connect(cluster.port(2))) {
       for (String resolution : List.of("--commit", "--abort")) {
         Matcher stuck = pauseTheCoordinatorInATransaction(clients);
         String id = stuck.group(1);
@@ -202,19 +219,20 @@ final class ClusterTransferTest {
         assertThat(wire.call("METRICS").text())
             .containsPattern("trivet_cluster_transactions_overdue [1-9]")
             .containsPattern("trivet_cluster_transaction_prepared_age_seconds [1-9]");
-        assertThat(Tool.doctor(address(2))).contains("PROBLEM  transactions: n2 has a prepared");
-        assertThat(kv("transactions", address(2), resolution, id).exitCode()).isEqualTo(2);
+        assertThat(Tool.doctor(cluster.address(2)))
+            .contains("PROBLEM  transactions: n2 has a prepared");
+        assertThat(kv("transactions", cluster.address(2), resolution, id).exitCode()).isEqualTo(2);
 
-        assertThat(done("transactions", address(2), resolution, id, "--accept-loss"))
+        assertThat(done("transactions", cluster.address(2), resolution, id, "--accept-loss"))
             .contains(id + " on the shards [2].");
         assertThat(wire.call("EXISTS", key).text())
             .isEqualTo(resolution.equals("--commit") ? "1" : "0");
-        assertThat(kv("transactions", address(2), resolution, id, "--accept-loss").output())
+        assertThat(kv("transactions", cluster.address(2), resolution, id, "--accept-loss").output())
             .contains("has prepared the transaction " + id);
-        signal("CONT");
+        cluster.resume(1);
       }
     } finally {
-      signal("CONT");
+      cluster.resume(1);
     }
     Patience.until(
         () -> "no record",
@@ -228,9 +246,9 @@ final class ClusterTransferTest {
     Patience.until(
         () -> "a prepared transaction; see " + folder,
         () -> {
-          signal("CONT");
+          cluster.resume(1);
           clients.awaitMore();
-          signal("STOP");
+          cluster.pause(1);
           Patience.until(
               () -> "the records to end or to become overdue",
               () ->
@@ -238,7 +256,7 @@ final class ClusterTransferTest {
                       .equals(info(2, "cluster_transactions_overdue")));
           return !info(2, "cluster_transactions_overdue").equals("0");
         });
-    KvCommand list = kv("transactions", address(2));
+    KvCommand list = kv("transactions", cluster.address(2));
     Matcher row =
         Pattern.compile("(?m)^(1-\\w+) +2 +shard 1 .* yes +\"(.*)\"").matcher(list.output());
     assertThat(list.exitCode()).isOne();
@@ -253,36 +271,19 @@ final class ClusterTransferTest {
     return wire.call("MSET", "{b}" + number, "x", "{c}" + number, "x");
   }
 
-  private void signal(String name) throws IOException {
-    Process kill = new ProcessBuilder("kill", "-" + name, "" + nodes.getFirst().pid()).start();
-    assertThat(kill.onExit().join().exitValue()).isZero();
-  }
-
   private void startCluster(String copies) throws IOException {
     Files.createDirectory(place());
-    for (int node = 1; node <= NODES; node++) {
-      List<String> command = NodeProcess.command(HEAP_MB);
-      command.addAll(
-          List.of("--cluster-enabled=yes", "--node-id=n" + node, "--port=" + port(node)));
-      command.addAll(List.of("--dir=" + dir(node), "--metrics-port=0", "--backup-to=" + place()));
-      command.addAll(List.of("--archive-log=yes", "--archive-interval-ms=200"));
-      command.addAll(List.of("--group-promise-ms=3000", "--forward-timeout-ms=2000"));
-      command.add("--cluster-seeds=127.0.0.1:" + (port(1) + 10_000));
-      nodes.add(new ServerProcess("n" + node, command, port(node), folder.resolve(node + ".log")));
-    }
-    nodes.forEach(ServerProcess::launch);
-    for (int node = 1; node <= NODES; node++) {
-      int started = node;
-      Patience.until(
-          () -> "a node; see " + folder, () -> !info(started, "cluster_enabled").isEmpty());
-    }
-    done("create", address(1), address(2), address(3), "--shards=3", copies, "--yes");
-  }
-
-  private void awaitHealth() {
-    Patience.until(
-        () -> kv("status", address(1)).output() + folder,
-        () -> kv("status", address(1)).exitCode() == 0);
+    cluster
+        .serverDefaults()
+        .options(
+            "--metrics-port=0",
+            "--backup-to=" + place(),
+            "--archive-log=yes",
+            "--archive-interval-ms=200",
+            "--group-promise-ms=3000",
+            "--forward-timeout-ms=2000",
+            "--cluster-seeds=127.0.0.1:" + cluster.peerPort(1))
+        .create("--shards=3", copies);
   }
 
   private void awaitArchives(int shards) {
@@ -296,7 +297,7 @@ final class ClusterTransferTest {
 
   /// Other sections would wait for a paused node.
   private String info(int node, String field) throws IOException {
-    return new ServerInfo(port(node)).field("cluster", field);
+    return new ServerInfo(cluster.port(node)).field("cluster", field);
   }
 
   private String done(String... words) {
@@ -308,18 +309,6 @@ final class ClusterTransferTest {
   private static KvCommand kv(String... words) {
     return KvCommand.run(
         Stream.concat(Stream.of("cluster"), Stream.of(words)).toArray(String[]::new));
-  }
-
-  private int port(int node) {
-    return basePort + 100 * (node - 1);
-  }
-
-  private String address(int node) {
-    return "127.0.0.1:" + port(node);
-  }
-
-  private Path dir(int node) {
-    return folder.resolve("n" + node);
   }
 
   private Path place() {

@@ -2,15 +2,12 @@ package io.trivet.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.cli.cluster.Cluster;
+import io.trivet.it.cluster.ProcessCluster;
 import io.trivet.it.group.Patience;
 import io.trivet.it.process.Folder;
-import io.trivet.it.process.KvCall;
-import io.trivet.it.process.KvCommand;
 import io.trivet.it.process.NodeProcess;
 import io.trivet.it.process.ServerProcess;
 import io.trivet.it.wire.Wire;
-import io.trivet.raft.peer.FreePort;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.FolderStore;
 import io.trivet.storage.repository.History;
@@ -25,9 +22,11 @@ import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -40,14 +39,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class ResizeBackupTest {
   private static final int NODES = 4;
   private static final int SHARDS = 3;
-  private static final int HEAP_MB = 256;
 
-  private final int basePort = FreePort.any() - 10_000;
-  private final List<ServerProcess> nodes = new ArrayList<>();
   private final SoftAssertions results = new SoftAssertions();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
+
+  private ProcessCluster cluster;
 
   private Repository repository;
   private Ledger ledger;
@@ -65,9 +63,14 @@ final class ResizeBackupTest {
     void run() throws IOException;
   }
 
+  @BeforeEach
+  void configure() {
+    cluster = new ProcessCluster(folder);
+  }
+
   @AfterEach
   void stopAndReport() {
-    nodes.forEach(ServerProcess::close);
+    cluster.close();
     if (target != null) {
       target.close();
     }
@@ -80,16 +83,16 @@ final class ResizeBackupTest {
   @Test
   void everyPointIsRestoredAcrossSplitsAndMoves() throws IOException {
     startCluster();
-    phase(1, () -> Tool.backup(place(), "--from", address(1)).success());
+    phase(1, () -> Tool.backup(place(), "--from", cluster.address(1)).success());
     String first = repository.someBackups().getFirst().id();
     Phase split = phase(2, this::splitDuringBackups);
     Phase killed = phase(3, this::splitAndKillThePrimary);
-    Phase move = phase(4, () -> done("replace-node", address(3), "n1", address(4), "--yes"));
+    Phase move = phase(4, () -> cluster.done("replace-node @3 n1 @4 --yes"));
     Phase last = phase(5, ledger::close);
     target = NodeProcess.start(Files.createDirectory(folder.resolve("target")));
-    export("the running cluster", last, "--from", address(4));
+    export("the running cluster", last, "--from", cluster.address(4));
     awaitArchive();
-    nodes.forEach(ServerProcess::kill);
+    cluster.kill(1, 2, 3, 4);
     assertThat(repository.archive().histories()).hasSize(SHARDS);
 
     for (BackupManifest backup : backupsAroundTheFirstSplit()) {
@@ -105,7 +108,15 @@ final class ResizeBackupTest {
 
     Phase inSplit = killed.at(frameTimes(3).getMin());
     export("the archive", inSplit, "--repository", place(), "--to-time", time(inSplit));
-    export("the stopped nodes", last, "--dir", dir(2), "--dir", dir(3), "--dir", dir(4));
+    export(
+        "the stopped nodes",
+        last,
+        "--dir",
+        cluster.directory(2),
+        "--dir",
+        cluster.directory(3),
+        "--dir",
+        cluster.directory(4));
 
     restoreCluster("the cluster in the move", inMove, NODES);
     restoreCluster("the cluster in the split", inSplit, NODES - 1);
@@ -113,74 +124,65 @@ final class ResizeBackupTest {
 
   private void startCluster() throws IOException {
     repository = new Repository(new FolderStore(Files.createDirectory(place())));
-    for (int node = 1; node <= NODES; node++) {
-      List<String> command = NodeProcess.command(HEAP_MB);
-      command.addAll(
-          List.of("--cluster-enabled=yes", "--node-id=n" + node, "--port=" + port(node)));
-      command.addAll(List.of("--dir=" + dir(node), "--metrics-port=0", "--backup-to=" + place()));
-      command.addAll(List.of("--archive-log=yes", "--archive-interval-ms=200"));
-      command.addAll(List.of("--group-promise-ms=3000", "--wal-segment-size=1mb"));
-      nodes.add(new ServerProcess("n" + node, command, port(node), folder.resolve(node + ".log")));
-    }
+    cluster.options(
+        "--backup-to=" + place(),
+        "--archive-log=yes",
+        "--archive-interval-ms=200",
+        "--group-promise-ms=3000");
     start(NODES);
-    done("create", address(1), address(2), address(3), "--shards", "1", "--yes");
-    ledger = new Ledger(port(3));
+    cluster.done("create @1 @2 @3 --shards 1 --yes");
+    ledger = new Ledger(cluster.port(3));
   }
 
   private void start(int count) {
-    nodes.subList(0, count).forEach(ServerProcess::launch);
-    for (int node = 1; node <= count; node++) {
-      int port = port(node);
-      Patience.until(
-          () -> "a node; see " + folder,
-          () -> {
-            try (Wire wire = Wire.connect(port)) {
-              return wire.call("PING").text().equals("PONG");
-            }
-          });
-    }
+    cluster.start(IntStream.rangeClosed(1, count).toArray());
   }
 
   private Phase phase(int round, Work work) throws IOException {
-    awaitHealth();
+    cluster.status(3);
     SortedMap<String, String> data;
-    try (Wire wire = Wire.connect(port(3))) {
+    try (Wire wire = Wire.connect(cluster.port(3))) {
       Dataset.change(wire, round);
       data = Dataset.read(wire);
     }
     long firstMs = System.currentTimeMillis();
     work.run();
     long lastMs = System.currentTimeMillis();
-    try (Wire wire = Wire.connect(port(3))) {
+    try (Wire wire = Wire.connect(cluster.port(3))) {
       assertThat(Dataset.read(wire)).as("the cluster after round %d", round).isEqualTo(data);
     }
     return new Phase(firstMs, lastMs, data);
   }
 
   private void splitDuringBackups() throws IOException {
-    Tool.backup(place(), "--from", address(1), "--no-digests").success();
-    kv("reshard", address(1), "--shard", "1", "--yes", "--timeout", "0");
+    Tool.backup(place(), "--from", cluster.address(1), "--no-digests").success();
+    cluster.kv("reshard @1 --shard 1 --yes --timeout 0");
     Patience.until(
         () -> "a backup of two shards; see " + folder,
         () -> {
-          Tool.backup(place(), "--from", address(1), "--max-rate", "0").success();
+          Tool.backup(place(), "--from", cluster.address(1), "--max-rate", "0").success();
           return repository.someBackups().getLast().shards().size() == 2;
         });
-    done("wait", address(1));
+    cluster.done("wait @1");
   }
 
   /// The split is committed by then, and neither half has a primary yet or has had one for long.
   private void splitAndKillThePrimary() {
-    kv("reshard", address(1), "--shard", "2", "--yes", "--timeout", "0");
+    cluster.kv("reshard @1 --shard 2 --yes --timeout 0");
     List<ServerProcess> primary = new ArrayList<>();
     Patience.until(
         () -> "the split; see " + folder,
-        () -> primary.addAll(nodes.stream().filter(ResizeBackupTest::hasDecided).toList()));
+        () ->
+            primary.addAll(
+                ProcessCluster.FIRST_NODES.stream()
+                    .map(cluster::process)
+                    .filter(ResizeBackupTest::hasDecided)
+                    .toList()));
     primary.getFirst().kill();
     Patience.until(() -> "all slots served by two nodes; see " + folder, this::servesAllSlots);
     primary.getFirst().launch();
-    done("wait", address(3));
-    awaitHealth();
+    cluster.done("wait @3");
+    cluster.status(3);
     assertThat(primary.getFirst().log()).doesNotContain("discarding the clone");
   }
 
@@ -191,7 +193,7 @@ final class ResizeBackupTest {
   }
 
   private boolean servesAllSlots() throws IOException {
-    try (Wire wire = Wire.connect(port(nodes.getFirst().isRunning() ? 1 : 2))) {
+    try (Wire wire = Wire.connect(cluster.port(cluster.process(1).isRunning() ? 1 : 2))) {
       return !wire.call("MGET", "a", "b", "c", "d").isError();
     }
   }
@@ -250,17 +252,24 @@ final class ResizeBackupTest {
 
   /// Restores every node from the newest backup before the point, and starts the cluster.
   private void restoreCluster(String what, Phase point, int count) throws IOException {
-    nodes.forEach(ServerProcess::kill);
+    cluster.kill(1, 2, 3, 4);
     for (int node = 1; node <= count; node++) {
-      Folder.remove(dir(node));
+      Folder.remove(cluster.directory(node));
       Tool tool =
-          Tool.restore(place(), "--to-time", time(point), "--dir", dir(node), "--node", "n" + node);
+          Tool.restore(
+              place(),
+              "--to-time",
+              time(point),
+              "--dir",
+              cluster.directory(node),
+              "--node",
+              "n" + node);
       assertThat(tool.success()).contains("n%d 127.0.0.1:".formatted(count));
     }
     start(count);
-    assertThat(awaitHealth()).contains("3 of 3 standbys in sync");
-    compare(what, port(3), point);
-    try (Wire wire = Wire.connect(port(3))) {
+    assertThat(cluster.status(3)).contains("3 of 3 standbys in sync");
+    compare(what, cluster.port(3), point);
+    try (Wire wire = Wire.connect(cluster.port(3))) {
       assertThat(wire.call("MSET", "a", "1", "b", "1", "c", "1", "d", "1").text()).isEqualTo("OK");
     }
   }
@@ -289,24 +298,6 @@ final class ResizeBackupTest {
                 == SHARDS);
   }
 
-  /// Returns the status, once it reports no problem.
-  private String awaitHealth() {
-    Patience.until(
-        () -> kv("status", address(3)).output() + folder,
-        () -> kv("status", address(3)).exitCode() == 0);
-    return kv("status", address(3)).output();
-  }
-
-  private void done(String... words) {
-    KvCommand command =
-        kv(Stream.concat(Stream.of(words), Stream.of("--timeout", "180")).toArray(String[]::new));
-    assertThat(command.exitCode()).as("%s; see %s", command.output(), folder).isZero();
-  }
-
-  private static KvCommand kv(String... words) {
-    return KvCall.run(new Cluster(), words);
-  }
-
   private static Object[] join(Object[] options, Object... first) {
     return Stream.concat(Stream.of(first), Stream.of(options)).toArray();
   }
@@ -317,17 +308,5 @@ final class ResizeBackupTest {
 
   private Path place() {
     return folder.resolve("backups");
-  }
-
-  private Path dir(int node) {
-    return folder.resolve("n" + node);
-  }
-
-  private String address(int node) {
-    return "127.0.0.1:" + port(node);
-  }
-
-  private int port(int node) {
-    return basePort + 20 * node;
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.group.Patience;
 import io.trivet.it.wire.Wire;
-import io.trivet.raft.peer.FreePort;
+import io.trivet.raft.peer.PortLease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,9 +24,10 @@ import redis.clients.jedis.Jedis;
 /// the primary of shard 1 and the standby of shard 3. It prints the gaps and errors of each.
 @Tag("clients")
 final class ClientLibrariesIT {
+  @AutoClose private static final PortLease LEASE = PortLease.block();
+
   /// So that the ports above it, for nodes and metrics, are below those that the system gives away.
-  private static final int KILLED_PORT =
-      Integer.getInteger("trivet.clients.port", FreePort.any() - 10_000);
+  private static final int KILLED_PORT = LEASE.first();
 
   private static final int LIVING_PORT = KILLED_PORT + 100;
 

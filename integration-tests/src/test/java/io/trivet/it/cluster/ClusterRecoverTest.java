@@ -21,11 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("servers")
 final class ClusterRecoverTest {
   @TempDir Path folder;
-  private ThreeNodes nodes;
+  private ProcessCluster nodes;
 
   @BeforeEach
   void createCluster() {
-    nodes = new ThreeNodes(folder, (_, command) -> command);
+    nodes = new ProcessCluster(folder);
     nodes.create();
     nodes.served(1, "MSET", "a", "old", "b", "old", "c", "old");
   }
@@ -37,64 +37,64 @@ final class ClusterRecoverTest {
 
   @Test
   void shardThatWaitsForItsLastCopyContinuesWithTheOther() {
-    KvCommand needless = nodes.kv("recover", "--yes");
+    KvCommand needless = nodes.kv("recover @1 --yes");
     assertThat(needless.output()).contains("No recovery is needed");
     assertThat(needless.exitCode()).isOne();
 
-    nodes.kill(List.of(1));
+    nodes.kill(1);
     nodes.served(2, "SET", "b", "late");
-    nodes.kill(List.of(2));
-    nodes.start(List.of(1));
+    nodes.kill(2);
+    nodes.start(1);
     Patience.until(
-        () -> nodes.kv("status").output(),
+        () -> nodes.kv("status @1").output(),
         () ->
             nodes
                 .kv("status")
                 .output()
                 .contains("shard 1: no copy serves: the in-sync copy on n2"));
-    assertThat(nodes.kv("status").output()).contains("kv cluster recover");
+    assertThat(nodes.kv("status @1").output()).contains("kv cluster recover");
     assertThat(nodes.log(1)).contains("reason=missing-copy nodes=[n2]");
 
-    KvCommand recover = nodes.kv("recover", "--yes");
+    KvCommand recover = nodes.kv("recover @1 --yes");
     assertThat(recover.output()).contains("promote the copy on n1", "may be lost", "Recovered");
     assertThat(recover.exitCode()).as(recover.output()).isZero();
     assertThat(values(1)).containsExactly("old", "old", "old");
 
-    nodes.start(List.of(2));
+    nodes.start(2);
     nodes.awaitWhole();
     assertThat(values(2)).containsExactly("old", "old", "old");
   }
 
   @Test
   void lostQuorumsAreRebuiltAndAnOldDiskThatReturnsFollows() throws IOException {
-    nodes.kill(List.of(2, 3));
+    nodes.kill(2, 3);
     Path oldDisk = Files.move(nodes.directory(2), folder.resolve("old-disk"));
     Folder.remove(nodes.directory(3));
-    KvCommand early = nodes.kv("recover", "--yes", "--wait=2");
+    KvCommand early = nodes.kv("recover @1 --yes --wait=2");
     assertThat(early.output()).contains("start n2 and n3", "Nothing has changed");
     assertThat(early.exitCode()).isOne();
 
-    nodes.start(List.of(2, 3));
-    KvCommand dryRun = nodes.kv("recover", "--dry-run");
+    nodes.start(2, 3);
+    KvCommand dryRun = nodes.kv("recover @1 --dry-run");
     assertThat(dryRun.output())
         .contains("the map: rebuild", "shard 1: rebuild", "ALL ITS KEYS ARE LOST", "dry run");
     assertThat(nodes.directory(2).resolve("map")).doesNotExist();
 
-    KvCommand recover = nodes.kv("recover", "--yes", "--wait=60");
+    KvCommand recover = nodes.kv("recover @1 --yes --wait=60");
     assertThat(recover.exitCode()).as(recover.output() + nodes.logs()).isZero();
     nodes.awaitWhole();
     assertThat(nodes.served(3, "EXISTS", "c").text()).isEqualTo("0");
     nodes.served(3, "MSET", "b", "new", "c", "new");
     nodes.served(2, "ACL", "SETUSER", "app", "on", "nopass");
-    assertThat(nodes.kv("recover", "--yes").output()).contains("No recovery is needed");
+    assertThat(nodes.kv("recover @1 --yes").output()).contains("No recovery is needed");
 
-    nodes.kill(List.of(2));
+    nodes.kill(2);
     Folder.remove(nodes.directory(2));
     Files.move(oldDisk, nodes.directory(2));
-    nodes.start(List.of(2));
+    nodes.start(2);
     assertThat(values(2)).containsExactly("old", "new", "new");
     nodes.awaitWhole();
-    nodes.kill(List.of(1));
+    nodes.kill(1);
     assertThat(values(2)).containsExactly("old", "new", "new");
   }
 

@@ -3,10 +3,11 @@ package io.trivet.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.process.KvCommand;
-import io.trivet.raft.peer.FreePort;
+import io.trivet.raft.peer.PortLease;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,11 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("browser")
 @Timeout(300)
 final class ConsoleInChromiumIT {
+  @AutoClose private static final PortLease LEASE = PortLease.block();
   @TempDir Path folder;
 
   @Test
   void showsTheClusterAndDoesWhatIsClicked() throws IOException {
-    int port = FreePort.any() - 10_000; // as in ClientLibrariesIT
+    int port = LEASE.first();
     Path backups = folder.resolve("backups");
     KvCluster cluster = new KvCluster(folder.resolve("cluster"));
     try {

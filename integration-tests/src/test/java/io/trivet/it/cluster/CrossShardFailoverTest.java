@@ -13,7 +13,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +34,7 @@ final class CrossShardFailoverTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void transfersStayWholeAndAWaitingClientIsServed(boolean hasLocalHome) throws Exception {
-    try (ThreeNodes nodes = new ThreeNodes(folder, (_, command) -> command);
+    try (ProcessCluster nodes = new ProcessCluster(folder);
         ExecutorService threads = Executors.newCachedThreadPool()) {
       nodes.create();
       if (!hasLocalHome) {
@@ -51,9 +50,9 @@ final class CrossShardFailoverTest {
         }
         for (int victim : List.of(2, 3)) {
           awaitProgress(nodes, clients, running);
-          nodes.kill(List.of(victim));
+          nodes.kill(victim);
           awaitProgress(nodes, clients, running);
-          nodes.start(List.of(victim));
+          nodes.start(victim);
           nodes.awaitWhole();
         }
         if (hasLocalHome) {
@@ -81,7 +80,7 @@ final class CrossShardFailoverTest {
   /// Node 2 has the primaries of both shards, and hangs before the writes are sent (ADR 0101).
   @Test
   void writesThatWentToAHungPrimaryAreAppliedOnceByTheNext() throws Exception {
-    try (ThreeNodes nodes = new ThreeNodes(folder, (_, command) -> command)) {
+    try (ProcessCluster nodes = new ProcessCluster(folder)) {
       nodes.create();
       nodes.failOver(1);
       try (Wire single = Wire.connect(nodes.port(1));
@@ -106,10 +105,7 @@ final class CrossShardFailoverTest {
   /// The same with the policy that leaves such writes in doubt.
   @Test
   void eachRequestOfABatchInDoubtGetsItsReply() throws Exception {
-    List<String> options = List.of("--write-policy", "primary");
-    try (ThreeNodes nodes =
-        new ThreeNodes(
-            folder, (_, command) -> Stream.concat(command.stream(), options.stream()).toList())) {
+    try (ProcessCluster nodes = new ProcessCluster(folder).options("--write-policy=primary")) {
       nodes.create();
       nodes.failOver(1);
       try (Wire client = Wire.connect(nodes.port(1))) {
@@ -130,7 +126,7 @@ final class CrossShardFailoverTest {
   }
 
   /// Both shards change their primaries, so the wait moves wherever its home is.
-  private static void handOverWhileBlocked(ThreeNodes nodes) throws IOException {
+  private static void handOverWhileBlocked(ProcessCluster nodes) throws IOException {
     try (Wire worker = Wire.connect(nodes.port(1))) {
       worker.send(List.of("BLPOP", "{c}jobs", "{a}jobs", "0"));
       worker.flush();
@@ -141,12 +137,12 @@ final class CrossShardFailoverTest {
     }
   }
 
-  private static long balance(ThreeNodes nodes, String key) {
+  private static long balance(ProcessCluster nodes, String key) {
     return Long.parseLong(nodes.served(3, "GET", key).text());
   }
 
   private static void awaitProgress(
-      ThreeNodes nodes, List<Transfers> clients, List<Future<?>> running) {
+      ProcessCluster nodes, List<Transfers> clients, List<Future<?>> running) {
     for (Transfers client : clients) {
       long wanted = client.acknowledged.get() + 20;
       Patience.until(

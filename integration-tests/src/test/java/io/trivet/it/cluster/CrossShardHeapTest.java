@@ -21,7 +21,7 @@ final class CrossShardHeapTest {
 
   @Test
   void manyLargeRequestsAllSucceed(@TempDir Path folder) throws Exception {
-    try (ThreeNodes nodes = new ThreeNodes(folder, (_, command) -> command)) {
+    try (ProcessCluster nodes = new ProcessCluster(folder)) {
       nodes.create();
       String small = "s".repeat(200_000);
       String large = "l".repeat(1_500_000);
@@ -44,7 +44,7 @@ final class CrossShardHeapTest {
   }
 
   private static void callAtOnce(
-      ThreeNodes nodes, int clients, Predicate<WireReply> isExpected, String... words)
+      ProcessCluster nodes, int clients, Predicate<WireReply> isExpected, String... words)
       throws Exception {
     List<Callable<String>> calls = new ArrayList<>();
     for (int i = 0; i < clients; i++) {

@@ -30,13 +30,13 @@ final class CrossShardResizeTest {
   private static final List<String> ACCOUNTS =
       IntStream.range(0, 24).mapToObj(i -> "account:" + i).toList();
 
-  private final ResizableCluster cluster;
+  private final ProcessCluster cluster;
   private final List<Teller> tellers = IntStream.range(0, CLIENTS).mapToObj(Teller::new).toList();
   private final List<Future<?>> running = new ArrayList<>();
   private volatile boolean isOver;
 
   CrossShardResizeTest(@TempDir Path folder) {
-    this.cluster = new ResizableCluster(folder, List.of("--group-promise-ms=1500"));
+    this.cluster = new ProcessCluster(folder).password("sesame");
   }
 
   @AfterEach

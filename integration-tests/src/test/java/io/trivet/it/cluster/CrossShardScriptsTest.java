@@ -71,11 +71,11 @@ final class CrossShardScriptsTest {
           "coroutine.resume(coroutine.create(function() redis.call('incr', '{a}n') end))",
           "redis.call('sort', '{c}none') redis.pcall('incr', '{a}n')");
 
-  private static ThreeNodes nodes;
+  private static ProcessCluster nodes;
 
   @BeforeAll
   static void start(@TempDir Path folder) {
-    nodes = new ThreeNodes(folder, (_, command) -> command);
+    nodes = new ProcessCluster(folder);
     nodes.create();
     for (int node = 1; node <= 3; node++) {
       nodes.served(node, "SINTER", "{a}", "{b}", "{c}");
@@ -308,7 +308,7 @@ final class CrossShardScriptsTest {
           clients.add(threads.submit(() -> repeat(node, sha, isOver, acknowledged, unknown)));
         }
         awaitProgress(acknowledged, clients);
-        nodes.kill(List.of(2));
+        nodes.kill(2);
         awaitProgress(acknowledged, clients);
       } finally {
         isOver.set(true);

@@ -11,7 +11,7 @@ import io.trivet.it.process.NodeProcess;
 import io.trivet.it.process.RedisProcess;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
-import io.trivet.raft.peer.FreePort;
+import io.trivet.raft.peer.PortLease;
 import io.trivet.storage.disk.RealDisk;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,8 @@ import picocli.CommandLine;
 /// the file has what the node had.
 @Tag("servers")
 final class ExportTest {
-  private static final int CLUSTER_PORT = FreePort.any() - 10_000;
+  @AutoClose private static final PortLease LEASE = PortLease.block();
+  private static final int CLUSTER_PORT = LEASE.first();
   private static final String LIBRARY =
       "#!lua name=greetings\nredis.register_function('hello', function() return 'hello' end)";
   private static final String FAR = "4102444800000";

@@ -3,11 +3,12 @@ package io.trivet.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.process.NodeProcess;
-import io.trivet.raft.peer.FreePort;
+import io.trivet.raft.peer.PortLease;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("clients")
 @Timeout(300)
 final class FrameworksIT {
+  @AutoClose private static final PortLease LEASE = PortLease.block();
   private static final int PROMISE_MS = 3_000;
 
   private final Map<String, Framework> frameworks = new LinkedHashMap<>();
@@ -45,7 +47,7 @@ final class FrameworksIT {
   /// Subscribers keep their connections here, so they must miss nothing after the failover.
   @Test
   void workThroughAFailoverOnThreeShardsWithoutHashTags() throws Exception {
-    int killedPort = FreePort.any() - 10_000; // as in ClientLibrariesIT
+    int killedPort = LEASE.first();
     KvCluster cluster = new KvCluster(folder);
     try {
       cluster.start(killedPort, PROMISE_MS);

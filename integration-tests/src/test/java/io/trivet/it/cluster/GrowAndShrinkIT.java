@@ -43,17 +43,19 @@ import org.junit.jupiter.api.io.TempDir;
 /// failure keeps the nodes' logs and data.
 @Tag("clients")
 final class GrowAndShrinkIT {
+  static final String PASSWORD = "sesame";
+
   /// Longer than the defaults, or a busy machine would add lapsed leases, elections and failovers.
-  private static final List<String> TIMEOUTS =
-      List.of(
-          "--group-lease-ms=2000", "--group-promise-ms=5000", "--group-election-timeout-ms=1000");
+  private static final String[] TIMEOUTS = {
+    "--group-lease-ms=2000", "--group-promise-ms=5000", "--group-election-timeout-ms=1000"
+  };
 
   private static final List<Integer> LAST_NODES = List.of(4, 5, 6);
 
   /// One for each list of a writer, so that it has reached every shard.
   private static final int ANSWERS_IN_ROW = HashTags.SPREAD.size();
 
-  private final ResizableCluster cluster;
+  private final ProcessCluster cluster;
   private final Map<String, Caller> callers = new LinkedHashMap<>();
   private final List<ListWriter> writers = new ArrayList<>();
   private final List<AutoCloseable> connections = new ArrayList<>();
@@ -65,7 +67,7 @@ final class GrowAndShrinkIT {
 
   GrowAndShrinkIT(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) {
     System.out.println("logs and data in " + folder);
-    this.cluster = new ResizableCluster(folder, TIMEOUTS);
+    this.cluster = new ProcessCluster(folder).password(PASSWORD).options(TIMEOUTS);
   }
 
   @AfterEach
@@ -340,7 +342,7 @@ final class GrowAndShrinkIT {
     try (Wire node = cluster.connect(6)) {
       for (NodeId copy : shard.copies()) {
         try (Wire member = Wire.connect(map.node(copy).client(shard).port())) {
-          long end = field(member.login(ResizableCluster.PASSWORD), "master_repl_offset");
+          long end = field(member.login(PASSWORD), "master_repl_offset");
           for (int i = 0; i < 8; i++) {
             NodePortClients.call(node, "SET", HashTags.in(shard.range()), "x".repeat(1 << 18));
           }

@@ -1,6 +1,6 @@
 package io.trivet.it.cluster;
 
-import static io.trivet.it.cluster.ResizableCluster.PASSWORD;
+import static io.trivet.it.cluster.GrowAndShrinkIT.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lettuce.core.AbstractRedisClient;

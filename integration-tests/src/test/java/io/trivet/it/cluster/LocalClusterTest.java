@@ -6,13 +6,14 @@ import io.trivet.it.group.Patience;
 import io.trivet.it.process.Folder;
 import io.trivet.it.process.KvCommand;
 import io.trivet.it.process.RedisProcess;
-import io.trivet.raft.peer.FreePort;
+import io.trivet.raft.peer.PortLease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
@@ -27,8 +28,10 @@ import redis.clients.jedis.RedisClusterClient;
 /// Three nodes with three shards, run by `kv cluster`.
 @TestMethodOrder(OrderAnnotation.class)
 final class LocalClusterTest {
+  @AutoClose private static final PortLease LEASE = PortLease.block();
+
   /// So that the ports above it, for nodes and metrics, are below those that the system gives away.
-  private static final int PORT = FreePort.any() - 10_000;
+  private static final int PORT = LEASE.first();
 
   private static final List<Integer> PORTS = List.of(PORT, PORT + 100, PORT + 200);
 

@@ -22,7 +22,7 @@ final class NodePortClients implements AutoCloseable {
   private static final int KEYS = HashTags.SPREAD.size();
   private static final int SCANNED_KEYS = 100;
 
-  private final ResizableCluster cluster;
+  private final ProcessCluster cluster;
   private final int node;
   private final int otherNode;
   private final List<Wire> wires = new ArrayList<>();
@@ -35,7 +35,7 @@ final class NodePortClients implements AutoCloseable {
   }
 
   /// Connects the clients to `node`.
-  NodePortClients(ResizableCluster cluster, int node, int otherNode) throws IOException {
+  NodePortClients(ProcessCluster cluster, int node, int otherNode) throws IOException {
     this.cluster = cluster;
     this.node = node;
     this.otherNode = otherNode;

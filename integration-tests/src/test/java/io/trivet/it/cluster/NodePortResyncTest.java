@@ -17,12 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class NodePortResyncTest {
   private static final String SCRIPT = "return redis.call('incr', KEYS[1])";
   private static final String VALUE = "x".repeat(10_000);
-  private static final List<String> SMALL_WAL =
-      List.of(
-          "--wal-keep-size=0",
-          "--checkpoint-interval-ms=250",
-          "--log-ring-size=1mb",
-          "--scrub-rate=0"); // else the last copy keeps its WAL until a scrub pass has ended
+  private static final String[] SMALL_WAL = {
+    "--wal-keep-size=0", "--checkpoint-interval-ms=250", "--log-ring-size=1mb", "--scrub-rate=0"
+  }; // else the last copy keeps its WAL until a scrub pass has ended
 
   /// Keys of shards 1 and 3, whose copies are on node 1.
   private static final List<String> KEYS = List.of("bar", "foo");
@@ -31,7 +28,7 @@ final class NodePortResyncTest {
 
   @Test
   void connectionsKeepTheirStateAndSeeNoError() throws IOException {
-    try (ThreeNodes nodes = new ThreeNodes(folder, (_, command) -> withSmallWal(command))) {
+    try (ProcessCluster nodes = new ProcessCluster(folder).options(SMALL_WAL)) {
       nodes.create();
       try (Wire client = Wire.connect(nodes.port(1));
           Wire queued = Wire.connect(nodes.port(1));
@@ -49,7 +46,7 @@ final class NodePortResyncTest {
             nodes::logs,
             () -> {
               increment(client, sha, ++calls[0]);
-              return restarts(nodes) >= KEYS.size() && nodes.kv("status").exitCode() == 0;
+              return restarts(nodes) >= KEYS.size() && nodes.kv("status @1").exitCode() == 0;
             });
 
         increment(client, sha, ++calls[0]);
@@ -59,10 +56,6 @@ final class NodePortResyncTest {
         assertThat(subscriber.read().text()).contains("done");
       }
     }
-  }
-
-  private static List<String> withSmallWal(List<String> command) {
-    return Stream.concat(command.stream(), SMALL_WAL.stream()).toList();
   }
 
   /// A broken connection fails the test; [Patience] would take it for "not yet".
@@ -77,7 +70,7 @@ final class NodePortResyncTest {
   }
 
   /// Pauses node 1 until the other copies have dropped the WAL that it lacks.
-  private static void fallBehind(ThreeNodes nodes) {
+  private static void fallBehind(ProcessCluster nodes) {
     nodes.pause(1);
     try {
       dropWal(nodes, "bar", nodes.port(2) + 1);
@@ -87,7 +80,7 @@ final class NodePortResyncTest {
     }
   }
 
-  private static void dropWal(ThreeNodes nodes, String key, int shardPort) {
+  private static void dropWal(ProcessCluster nodes, String key, int shardPort) {
     nodes.served(2, "SET", key, VALUE);
     long[] end = {-1};
     Patience.until(
@@ -113,7 +106,7 @@ final class NodePortResyncTest {
     return Long.parseLong(info.replaceAll("(?s).*\n" + name + ":(\\d+).*", "$1"));
   }
 
-  private static long restarts(ThreeNodes nodes) {
+  private static long restarts(ProcessCluster nodes) {
     return Stream.of(1, 3)
         .filter(shard -> nodes.log(1).contains("shard " + shard + " restarting the member"))
         .count();

@@ -196,7 +196,7 @@ final class PipelineBatchTest extends SharedCluster {
   }
 
   private long completed() {
-    return ThreeNodes.ALL.stream()
+    return ProcessCluster.FIRST_NODES.stream()
         .flatMap(node -> COMPLETED.matcher(nodes.served(node, "INFO", "cluster").text()).results())
         .mapToLong(count -> Long.parseLong(count.group(1)))
         .sum();

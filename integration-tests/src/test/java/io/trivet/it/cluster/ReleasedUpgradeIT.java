@@ -9,20 +9,18 @@ import io.trivet.it.group.Patience;
 import io.trivet.it.process.KvCall;
 import io.trivet.it.process.KvCommand;
 import io.trivet.it.process.NodeProcess;
-import io.trivet.it.process.ServerProcess;
-import io.trivet.raft.peer.FreePort;
+import io.trivet.raft.PeerVersions;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -34,80 +32,129 @@ import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
 
-/// A cluster with a password goes from the released version e3ef2d31 to this build, one node at a
-/// time, and then grows, while clients write. `-Dtrivet.released=FILE` names the launcher of that
-/// release. A failure keeps the nodes' logs and data.
+/// A cluster with a password goes from a release to this build, one node at a time, and then grows,
+/// while clients write. `-Dtrivet.released.COMMIT=FILE` names the launcher of that release. A
+/// failure keeps the nodes' logs and data.
 @Tag("upgrade")
 final class ReleasedUpgradeIT {
-  private static final String RELEASED = System.getProperty("trivet.released", "");
   private static final String HOST = "127.0.0.1";
   private static final String PASSWORD = "upgrade-me";
-  private static final int PORT = FreePort.any() - 10_000;
-  private static final int PEER_PORT_DISTANCE = 10_000;
   private static final List<Integer> NODES = List.of(1, 2, 3);
   private static final String WAIT = "--wait=240";
-  private static final int HEAP_MB = 256;
   private static final JedisClientConfig LOGIN =
       DefaultJedisClientConfig.builder().password(PASSWORD).autoNegotiateProtocol(false).build();
 
-  /// The ports between two nodes. An upgraded node has only one for each shard by default.
-  private static final String SHARD_PORTS = "--shard-ports=9";
+  /// A node upgraded from e3ef2d31 has only one port for each shard by default.
+  private static final String SHARD_PORTS = "shard-ports 9";
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
 
-  private final Map<Integer, ServerProcess> running = new TreeMap<>();
+  @AutoClose private ProcessCluster cluster;
+  private String released;
 
-  @AfterEach
-  void stop() {
-    running.values().forEach(ServerProcess::close);
+  @BeforeEach
+  void configure() {
+    cluster =
+        new ProcessCluster(folder)
+            .serverDefaults()
+            .options(
+                "--metrics-port=0",
+                "--group-promise-ms=1500",
+                "--requirepass-file=" + passwordFile());
   }
 
   @Test
   void nothingIsLostAndAfterwardsTheOldHandshakeIsRefusedAndTheClusterGrows() throws IOException {
-    assertThat(RELEASED).as("-Dtrivet.released, the launcher of e3ef2d31").isNotEmpty();
-    assertThat(Path.of(RELEASED)).isExecutable();
-    Files.writeString(passwordFile(), PASSWORD);
-    NODES.forEach(node -> start(node, false, "n" + node));
-    NODES.forEach(node -> until(node, jedis -> jedis.ping().equals("PONG")));
-    succeed(kv(new Cluster(), "create", "--yes", WAIT, address(1), address(2), address(3)));
-    Files.copy(folder.resolve("n3/map"), folder.resolve("old-map"));
+    create("e3ef2d31");
+    Files.copy(cluster.directory(3).resolve("map"), folder.resolve("old-map"));
 
     try (ClusterLoad load = new ClusterLoad(client(), "upgrade")) {
       for (int node : NODES) {
         assertThat(check(1).output()).contains("peer version in force: 2");
         assertThat(answersOldHandshake(1)).isTrue();
-        assertThat(kv(new Doctor(), address(1)).output()).contains("n1 has an open peer port");
+        assertThat(kv(new Doctor(), cluster.address(1)).output())
+            .contains("n1 has an open peer port");
         upgrade(node, load);
       }
-      Patience.until(() -> check(1).output(), () -> check(1).output().contains("in force: 3"));
+      awaitNewestVersion();
       load.awaitMore(100);
       assertThat(load.lost()).isEmpty();
 
       for (int node : NODES) {
-        Patience.until(running.get(node)::log, () -> !answersOldHandshake(node));
+        Patience.until(cluster.process(node)::log, () -> !answersOldHandshake(node));
         expectForwarding(node);
       }
-      assertThat(kv(new Doctor(), address(1)).output()).doesNotContain("open peer port");
+      assertThat(kv(new Doctor(), cluster.address(1)).output()).doesNotContain("open peer port");
       expectNoDowngrade();
-      running.get(3).kill();
-      start(3, true, "n3", SHARD_PORTS);
+      cluster.process(3).kill();
+      start(3, true, SHARD_PORTS);
 
       grow();
       assertThat(load.lost()).isEmpty();
     }
-    assertThat(running.values()).noneMatch(node -> node.log().contains(PASSWORD));
+    assertThat(cluster.logs()).doesNotContain(PASSWORD);
+  }
+
+  @Test
+  void requestsAcrossShardsWorkThroughoutAnUpgradeFromPeerVersion3() throws IOException {
+    create("b8b2bd16");
+    try (ClusterLoad load = new ClusterLoad(client(), "upgrade")) {
+      for (int node : NODES) {
+        assertThat(check(1).output()).contains("peer version in force: 3");
+        upgrade(node, load);
+        NODES.forEach(this::expectRequestsAcrossShards);
+      }
+      awaitNewestVersion();
+      NODES.forEach(this::expectRequestsAcrossShards);
+      grow();
+      assertThat(load.lost()).isEmpty();
+    }
+  }
+
+  private void create(String release) throws IOException {
+    released = System.getProperty("trivet.released." + release, "");
+    assertThat(released).as("-Dtrivet.released.%s, that release's launcher", release).isNotEmpty();
+    assertThat(Path.of(released)).isExecutable();
+    Files.writeString(passwordFile(), PASSWORD);
+    NODES.forEach(node -> start(node, false));
+    NODES.forEach(node -> until(node, jedis -> jedis.ping().equals("PONG")));
+    succeed(
+        kv(
+            new Cluster(),
+            "create",
+            "--yes",
+            WAIT,
+            cluster.address(1),
+            cluster.address(2),
+            cluster.address(3)));
+  }
+
+  private void awaitNewestVersion() {
+    String newest = "in force: " + PeerVersions.KNOWN.newest() + "\n";
+    Patience.until(() -> check(1).output(), () -> check(1).output().contains(newest));
+  }
+
+  private void expectRequestsAcrossShards(int node) {
+    try (Jedis jedis = new Jedis(new HostAndPort(HOST, cluster.port(node)), LOGIN)) {
+      jedis.getConnection().setSoTimeout(30_000);
+      jedis.sadd("{a}set", "x", "y");
+      assertThat(jedis.rename("{a}set", "{b}set")).isEqualTo("OK");
+      assertThat(jedis.sunionstore("{c}set", "{a}set", "{b}set")).isEqualTo(2);
+      assertThat(jedis.eval("return redis.call('del', '{a}set', '{b}set', '{c}set')"))
+          .isEqualTo(2L);
+    }
   }
 
   /// Moves and splits shards whose files the release has written.
   private void grow() {
-    start(4, true, "n4");
+    start(4, true);
     until(4, jedis -> jedis.ping().equals("PONG"));
     succeed(check(1));
     try (ClusterLoad load = new ClusterLoad(client(), "growth")) {
-      change("add-node", address(4), address(1));
-      change("rebalance", address(1));
-      change("reshard", address(4), "--shards=4");
+      change("add-node", cluster.address(4), cluster.address(1));
+      change("rebalance", cluster.address(1));
+      change("reshard", cluster.address(4), "--shards=4");
       load.awaitMore(100);
       assertThat(load.lost()).isEmpty();
     }
@@ -123,43 +170,52 @@ final class ReleasedUpgradeIT {
   }
 
   private KvCommand status() {
-    return kv(new Cluster(), "status", address(4));
+    return kv(new Cluster(), "status", cluster.address(4));
   }
 
   private void upgrade(int node, ClusterLoad load) {
     int other = node % NODES.size() + 1;
     succeed(check(other, "--node=n" + node, "--hand-over"));
-    assertThat(running.get(node).terminate()).isZero();
+    assertThat(cluster.process(node).terminate()).isZero();
     load.awaitMore(100);
-    start(node, true, "n" + node, SHARD_PORTS);
+    start(node, true, SHARD_PORTS);
     succeed(check(other));
     NODES.forEach(this::expectForwarding);
   }
 
   /// Not even after a restart, and not by an empty node of the old release at a member's address.
   private void expectNoDowngrade() throws IOException {
-    running.get(3).kill();
-    start(3, false, "empty", "--cluster-seeds=" + HOST + ":" + peerPort(1));
-    running.get(1).kill();
-    start(1, true, "n1", SHARD_PORTS);
+    cluster.kill(3);
+    int earlier = cluster.log(3).length();
+    start(
+        3,
+        false,
+        "dir " + folder.resolve("empty"),
+        "cluster-seeds " + HOST + ":" + cluster.peerPort(1));
+    cluster.process(1).kill();
+    start(1, true, SHARD_PORTS);
     expectForwarding(1);
     assertThat(answersOldHandshake(1)).isFalse();
-    Patience.until(running.get(3)::log, () -> running.get(3).log().contains("no map yet"));
+    Patience.until(
+        cluster.process(3)::log, () -> cluster.log(3).substring(earlier).contains("no map yet"));
     assertThat(folder.resolve("empty/map")).doesNotExist();
 
-    running.get(3).kill();
+    cluster.process(3).kill();
     Files.createDirectories(folder.resolve("empty"));
     Files.copy(folder.resolve("old-map"), folder.resolve("empty/map"));
-    start(3, false, "empty");
-    Patience.until(running.get(3)::log, () -> running.get(3).log().contains("connection closed"));
+    start(3, false, "dir " + folder.resolve("empty"));
+    Patience.until(
+        cluster.process(3)::log,
+        () -> cluster.log(3).substring(earlier).contains("connection closed"));
     until(1, jedis -> jedis.info("cluster").contains("cluster_hears:n1,n2\r\n"));
-    Patience.until(running.get(1)::log, () -> running.get(1).log().contains("why=old_handshake"));
-    assertThat(running.get(3).log()).doesNotContain("joining the Raft group");
+    Patience.until(
+        cluster.process(1)::log, () -> cluster.process(1).log().contains("why=old_handshake"));
+    assertThat(cluster.log(3).substring(earlier)).doesNotContain("joining the Raft group");
   }
 
   /// Whether a forwarding connection of peer version 2 is taken.
-  private static boolean answersOldHandshake(int node) {
-    try (Socket socket = new Socket(HOST, peerPort(node))) {
+  private boolean answersOldHandshake(int node) {
+    try (Socket socket = new Socket(HOST, cluster.peerPort(node))) {
       socket.setSoTimeout(10_000);
       socket.getOutputStream().write(("TRVF\2\2" + "0".repeat(40)).getBytes(US_ASCII));
       return socket.getInputStream().read() >= 0;
@@ -179,9 +235,9 @@ final class ReleasedUpgradeIT {
 
   private void until(int node, Predicate<Jedis> holds) {
     Patience.until(
-        running.get(node)::log,
+        cluster.process(node)::log,
         () -> {
-          try (Jedis jedis = new Jedis(new HostAndPort(HOST, port(node)), LOGIN)) {
+          try (Jedis jedis = new Jedis(new HostAndPort(HOST, cluster.port(node)), LOGIN)) {
             return holds.test(jedis);
           } catch (JedisException notYet) {
             return false;
@@ -189,35 +245,27 @@ final class ReleasedUpgradeIT {
         });
   }
 
-  private void start(int node, boolean isNewer, String dir, String... more) {
-    List<String> command =
+  private void start(int node, boolean isNewer, String... directives) {
+    String jvm = "KV_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Xmx" + ProcessCluster.HEAP_MB + "m";
+    cluster.command(_ ->
         isNewer
-            ? NodeProcess.command(HEAP_MB)
-            : new ArrayList<>(
-                List.of(
-                    "env",
-                    "KV_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Xmx" + HEAP_MB + "m",
-                    RELEASED,
-                    "server"));
-    command.addAll(List.of("--cluster-enabled=yes", "--node-id=n" + node, "--port=" + port(node)));
-    command.addAll(List.of("--dir=" + folder.resolve(dir), "--metrics-port=0"));
-    command.addAll(List.of("--requirepass-file=" + passwordFile(), "--group-promise-ms=1500"));
-    command.addAll(List.of(more));
-    running.put(
-        node, new ServerProcess("n" + node, command, port(node), folder.resolve(dir + ".log")));
-    running.get(node).launch();
+            ? NodeProcess.command(ProcessCluster.HEAP_MB)
+            : List.of("env", jvm, released, "server"));
+    cluster.launch(node, directives);
   }
 
-  private static ClusterClient client() {
+  private ClusterClient client() {
     Set<HostAndPort> nodes =
-        NODES.stream().map(node -> new HostAndPort(HOST, port(node))).collect(Collectors.toSet());
+        NODES.stream()
+            .map(node -> new HostAndPort(HOST, cluster.port(node)))
+            .collect(Collectors.toSet());
     RedisClusterClient client =
         RedisClusterClient.builder().nodes(nodes).clientConfig(LOGIN).build();
     return new ClusterClient(client::set, client::get, client::close);
   }
 
   private KvCommand check(int asked, String... options) {
-    List<String> words = new ArrayList<>(List.of("upgrade-check", address(asked), WAIT));
+    List<String> words = new ArrayList<>(List.of("upgrade-check", cluster.address(asked), WAIT));
     words.addAll(List.of(options));
     return kv(new Cluster(), words.toArray(String[]::new));
   }
@@ -234,17 +282,5 @@ final class ReleasedUpgradeIT {
 
   private Path passwordFile() {
     return folder.resolve("password");
-  }
-
-  private static int port(int node) {
-    return PORT + 10 * node;
-  }
-
-  private static int peerPort(int node) {
-    return port(node) + PEER_PORT_DISTANCE;
-  }
-
-  private static String address(int node) {
-    return HOST + ":" + port(node);
   }
 }

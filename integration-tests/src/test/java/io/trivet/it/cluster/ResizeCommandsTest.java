@@ -9,7 +9,6 @@ import io.trivet.it.process.KvCommand;
 import io.trivet.it.wire.Wire;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,10 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class ResizeCommandsTest {
   private static final int KEYS = 200;
 
-  private final ResizableCluster cluster;
+  private final ProcessCluster cluster;
 
   ResizeCommandsTest(@TempDir Path folder) {
-    this.cluster = new ResizableCluster(folder, List.of("--group-promise-ms=1500"));
+    this.cluster = new ProcessCluster(folder).password("sesame");
   }
 
   @AfterEach
@@ -42,7 +41,7 @@ final class ResizeCommandsTest {
     }
 
     KvCommand verify =
-        KvCall.run(new Verify(), "127.0.0.1:" + cluster.port(1), "-a", ResizableCluster.PASSWORD);
+        KvCall.run(new Verify(), "127.0.0.1:" + cluster.port(1), "-a", GrowAndShrinkIT.PASSWORD);
     assertThat(verify.output()).contains("shard 1: nothing to compare", "2 with one copy");
     assertThat(verify.exitCode()).isZero();
 

@@ -8,16 +8,14 @@ import io.trivet.it.group.Patience;
 import io.trivet.it.process.KvCall;
 import io.trivet.it.process.KvCommand;
 import io.trivet.it.process.NodeProcess;
-import io.trivet.it.process.ServerProcess;
-import io.trivet.raft.peer.FreePort;
+import io.trivet.raft.PeerVersions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +24,8 @@ import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
-/// A cluster goes from peer version 1 to 3 as docs/operate/upgrade.md says, while clients write.
+/// A cluster goes from peer version 1 to the newest as docs/operate/upgrade.md says, while clients
+/// write.
 ///
 /// The older nodes are this build under `max-peer-version 1`, which ends at what version 2 writes;
 /// with `-Dtrivet.older=CLASSPATH` they are an older build itself. The newer ones want another
@@ -34,37 +33,36 @@ import redis.clients.jedis.exceptions.JedisException;
 @Tag("upgrade")
 final class RollingUpgradeTest {
   private static final String OLDER = System.getProperty("trivet.older", "");
-  private static final int PORT = FreePort.any() - 10_000;
   private static final List<Integer> NODES = List.of(1, 2, 3);
+  private static final int NEWEST = PeerVersions.KNOWN.newest();
   private static final String WAIT = "--wait=240";
-  private static final int HEAP_MB = 256;
 
   @TempDir private Path folder;
-  private final Map<Integer, ServerProcess> running = new TreeMap<>();
 
-  @AfterEach
-  void stop() {
-    running.values().forEach(ServerProcess::close);
+  @AutoClose private ProcessCluster cluster;
+
+  @BeforeEach
+  void configure() {
+    cluster = new ProcessCluster(folder);
   }
 
   @Test
   void nodesAreUpgradedOneAtATimeAndNothingIsLost() {
     NODES.forEach(node -> start(node, false));
-    NODES.forEach(this::awaitAnswer);
-    KvCommand create =
-        KvCall.run(new Cluster(), "create", "--yes", WAIT, address(1), address(2), address(3));
-    assertThat(create.exitCode()).as(create.output()).isZero();
-    List<Integer> ports = NODES.stream().map(RollingUpgradeTest::port).toList();
+    NODES.forEach(cluster::awaitAnswer);
+    cluster.done("create @1 @2 @3 --yes");
+    List<Integer> ports = NODES.stream().map(cluster::port).toList();
     try (ClusterLoad load = new ClusterLoad(ClusterClient.jedis(ports), "upgrade")) {
       for (int node : NODES) {
         assertThat(check(1, WAIT).output()).contains("peer version in force: 1");
-        assertThat(logs()).doesNotContain("RaisePeerVersion", "ChangeLease");
+        assertThat(cluster.logs()).doesNotContain("RaisePeerVersion", "ChangeLease");
         until(node, jedis -> addOnce(jedis).startsWith("ERR "));
         until(1, jedis -> renameAcrossShards(jedis).startsWith("CROSSSLOT "));
         upgrade(node, load);
       }
-      Patience.until(() -> check(1).output(), () -> check(1).output().contains("in force: 3"));
-      Patience.until(this::logs, () -> logs().contains("ChangeLease"));
+      Patience.until(
+          () -> check(1).output(), () -> check(1).output().contains("in force: " + NEWEST));
+      Patience.until(cluster::logs, () -> cluster.logs().contains("ChangeLease"));
       until(1, jedis -> addOnce(jedis).matches("\\d+-\\d+"));
       NODES.forEach(node -> until(node, jedis -> renameAcrossShards(jedis).equals("OK")));
       load.awaitMore(100);
@@ -79,30 +77,30 @@ final class RollingUpgradeTest {
     assertThat(handOver.output()).contains("n" + node + " may be stopped now");
     assertThat(handOver.exitCode()).isZero();
     load.awaitMore(100); // an older standby follows a newer primary
-    assertThat(running.get(node).terminate()).isZero();
+    assertThat(cluster.process(node).terminate()).isZero();
 
     KvCommand second = check(other, "--node=n" + other, "--hand-over");
     assertThat(second.output()).contains("would have no majority: n" + node + " is down");
     assertThat(second.exitCode()).isEqualTo(1);
-    assertThat(KvCall.run(new Doctor(), address(other)).output())
+    assertThat(KvCall.run(new Doctor(), cluster.address(other)).output())
         .contains("a cluster of 3 nodes", "PROBLEM  node: n" + node + " cannot be examined");
     load.awaitMore(100);
 
     start(node, true);
     KvCommand back = check(other, WAIT);
-    assertThat(back.output()).containsPattern("n" + node + " +\\S+ +1-4 ");
+    assertThat(back.output()).containsPattern("n" + node + " +\\S+ +1-" + NEWEST + " ");
     assertThat(back.exitCode()).as(back.output()).isZero();
     NODES.forEach(this::expectForwarding);
   }
 
   private void expectNoWayBack() {
-    running.get(1).kill();
+    cluster.process(1).kill();
     start(1, false);
-    assertThat(running.get(1).endsWithin(60_000)).isTrue();
-    assertThat(running.get(1).log())
+    assertThat(cluster.process(1).endsWithin(60_000)).isTrue();
+    assertThat(cluster.process(1).log())
         .contains(
             OLDER.isEmpty()
-                ? "the cluster has gone on to peer version 3, and this node knows 1-1"
+                ? "the cluster has gone on to peer version " + NEWEST + ", and this node knows 1-1"
                 : "of kind 10");
   }
 
@@ -134,15 +132,11 @@ final class RollingUpgradeTest {
     }
   }
 
-  private void awaitAnswer(int node) {
-    until(node, jedis -> jedis.ping().equals("PONG"));
-  }
-
   private void until(int node, Predicate<Jedis> holds) {
     Patience.until(
-        running.get(node)::log,
+        cluster.process(node)::log,
         () -> {
-          try (Jedis jedis = new Jedis("127.0.0.1", port(node))) {
+          try (Jedis jedis = new Jedis("127.0.0.1", cluster.port(node))) {
             return holds.test(jedis);
           } catch (JedisException notYet) {
             return false;
@@ -151,7 +145,7 @@ final class RollingUpgradeTest {
   }
 
   private void start(int node, boolean isNewer) {
-    List<String> command = NodeProcess.command(HEAP_MB);
+    List<String> command = NodeProcess.command(ProcessCluster.HEAP_MB);
     if (isNewer) {
       command.add("--group-lease-ms=400");
     } else if (OLDER.isEmpty()) {
@@ -159,29 +153,12 @@ final class RollingUpgradeTest {
     } else {
       command.set(command.indexOf("-cp") + 1, OLDER);
     }
-    command.addAll(List.of("--cluster-enabled=yes", "--node-id=n" + node, "--port=" + port(node)));
-    command.addAll(List.of("--dir=" + folder.resolve("n" + node), "--metrics-port=0"));
-    command.add("--group-promise-ms=1500");
-    running.put(
-        node, new ServerProcess("n" + node, command, port(node), folder.resolve(node + ".log")));
-    running.get(node).launch();
+    cluster.command(_ -> command).launch(node);
   }
 
-  private static KvCommand check(int asked, String... options) {
-    List<String> words = new ArrayList<>(List.of("upgrade-check", address(asked)));
+  private KvCommand check(int asked, String... options) {
+    List<String> words = new ArrayList<>(List.of("upgrade-check", cluster.address(asked)));
     words.addAll(List.of(options));
     return KvCall.run(new Cluster(), words.toArray(new String[0]));
-  }
-
-  private String logs() {
-    return String.join("\n", running.values().stream().map(ServerProcess::log).toList());
-  }
-
-  private static int port(int node) {
-    return PORT + 10 * node;
-  }
-
-  private static String address(int node) {
-    return "127.0.0.1:" + port(node);
   }
 }

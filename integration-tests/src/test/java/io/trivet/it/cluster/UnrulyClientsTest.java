@@ -6,12 +6,13 @@ import io.trivet.it.difference.UnrulyClients;
 import io.trivet.it.group.Patience;
 import io.trivet.it.process.NodeProcess;
 import io.trivet.it.wire.Wire;
-import io.trivet.raft.peer.FreePort;
+import io.trivet.raft.peer.PortLease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dtrivet.unruly.visits=N` makes more connections, `-Dtrivet.unruly.seed=N` others.
 @Tag("servers")
 final class UnrulyClientsTest {
+  @AutoClose private static final PortLease LEASE = PortLease.block();
   private static final long SEED = Long.getLong("trivet.unruly.seed", 20_261_225);
   private static final int VISITS = Integer.getInteger("trivet.unruly.visits", 2_000);
   private static final List<String> NOTHING_LEFT =
@@ -42,7 +44,7 @@ final class UnrulyClientsTest {
 
   @Test
   void clusterStaysWell() throws Exception {
-    int base = FreePort.any() - 10_000;
+    int base = LEASE.first();
     List<Integer> ports = new ArrayList<>();
     for (int own = base; own < base + 300; own += 100) {
       ports.addAll(List.of(own, own, own, own + 1, own + 2, own + 3));

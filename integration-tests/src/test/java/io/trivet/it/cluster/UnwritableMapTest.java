@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +19,7 @@ final class UnwritableMapTest {
 
   @Test
   void failedWriteOfTheMapOrOfAVoteExitsWithTheCodeForDiskErrors() throws IOException {
-    try (ThreeNodes nodes = new ThreeNodes(folder, (_, command) -> command)) {
+    try (ProcessCluster nodes = new ProcessCluster(folder)) {
       nodes.create();
 
       Path copy = nodes.directory(2).resolve("map.copy");
@@ -33,8 +32,8 @@ final class UnwritableMapTest {
       Path votes = nodes.directory(1).resolve("keeper");
       Files.move(votes, folder.resolve("votes"));
       Files.createFile(votes);
-      nodes.kill(List.of(2, 3));
-      nodes.start(List.of(2, 3));
+      nodes.kill(2, 3);
+      nodes.start(2, 3);
       assertThat(nodes.awaitExit(1)).as(nodes.log(1)).isEqualTo(EXIT_IO_ERROR);
     }
   }

@@ -57,7 +57,7 @@ final class WritesInFlightTest {
 
   @Test
   void everyWriteGetsItsOwnReply() throws Exception {
-    try (ThreeNodes nodes = new ThreeNodes(folder, (_, command) -> withOneLoop(command));
+    try (ProcessCluster nodes = new ProcessCluster(folder).options("--io-threads=1");
         ExecutorService threads = Executors.newCachedThreadPool()) {
       nodes.create();
       nodes.failOver(1);
@@ -76,9 +76,9 @@ final class WritesInFlightTest {
           }
         }
         awaitProgress(nodes);
-        nodes.kill(List.of(2));
+        nodes.kill(2);
         awaitProgress(nodes);
-        nodes.start(List.of(2));
+        nodes.start(2);
         nodes.awaitWhole();
         nodes.pause(3);
         awaitProgress(nodes);
@@ -92,10 +92,6 @@ final class WritesInFlightTest {
         client.running().get();
       }
     }
-  }
-
-  private static List<String> withOneLoop(List<String> command) {
-    return Stream.concat(command.stream(), Stream.of("--io-threads", "1")).toList();
   }
 
   private static void count(Wire wire, long number, String key, int depth) throws IOException {
@@ -132,7 +128,7 @@ final class WritesInFlightTest {
   }
 
   /// A worker blocks on the lists, and a second connection pushes to the last.
-  private void startQueue(ThreeNodes nodes, ExecutorService threads, String... lists)
+  private void startQueue(ProcessCluster nodes, ExecutorService threads, String... lists)
       throws IOException {
     List<String> pop =
         Stream.of(List.of("BLPOP"), List.of(lists), List.of("0")).flatMap(List::stream).toList();
@@ -151,7 +147,7 @@ final class WritesInFlightTest {
   }
 
   /// As with Celery, a transaction stores and announces a result, and a subscriber waits for it.
-  private void startResults(ThreeNodes nodes, ExecutorService threads, String key)
+  private void startResults(ProcessCluster nodes, ExecutorService threads, String key)
       throws IOException {
     Wire subscriber = Wire.connect(nodes.port(1));
     secondConnections.add(subscriber);
@@ -168,11 +164,11 @@ final class WritesInFlightTest {
         });
   }
 
-  private void start(ThreeNodes nodes, ExecutorService threads, Round round) {
+  private void start(ProcessCluster nodes, ExecutorService threads, Round round) {
     start(nodes, threads, ROUNDS_OF_PROGRESS, round);
   }
 
-  private void start(ThreeNodes nodes, ExecutorService threads, int progress, Round round) {
+  private void start(ProcessCluster nodes, ExecutorService threads, int progress, Round round) {
     AtomicLong rounds = new AtomicLong();
     Future<?> running =
         threads.submit(() -> {
@@ -187,7 +183,7 @@ final class WritesInFlightTest {
     clients.add(new Client(rounds, progress, running));
   }
 
-  private void awaitProgress(ThreeNodes nodes) {
+  private void awaitProgress(ProcessCluster nodes) {
     for (Client client : clients) {
       long wanted = client.rounds().get() + client.progress();
       Patience.until(

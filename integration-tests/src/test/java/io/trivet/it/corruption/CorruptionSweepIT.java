@@ -2,8 +2,8 @@ package io.trivet.it.corruption;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.it.cluster.ProcessCluster;
 import io.trivet.it.group.Patience;
-import io.trivet.it.process.KvCommand;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,6 +47,7 @@ final class CorruptionSweepIT {
   Path folder;
 
   private final List<SweptNode> nodes = new ArrayList<>();
+  @AutoClose private ProcessCluster cluster;
   private int acknowledged;
   private String trial = "the first start";
 
@@ -58,11 +59,6 @@ final class CorruptionSweepIT {
     CORRUPT_LAST,
     /// Only the corrupt node was killed.
     OTHERS_KEEP_RUNNING
-  }
-
-  @AfterEach
-  void kill() {
-    nodes.forEach(node -> node.process().close());
   }
 
   @Test
@@ -78,18 +74,17 @@ final class CorruptionSweepIT {
   }
 
   private void createCluster() throws IOException {
-    List<String> words = new ArrayList<>(List.of("cluster", "create", "--yes", "--wait", "120"));
-    for (int i = 1; i <= 3; i++) {
-      SweptNode node = SweptNode.in(folder, "n" + i, APPENDFSYNC);
-      nodes.add(node);
-      words.add(node.address());
-      node.start();
-    }
-    for (SweptNode node : nodes) {
-      await("a start", () -> answers(node));
-    }
-    KvCommand created = KvCommand.run(words.toArray(String[]::new));
-    assertThat(created.exitCode()).as(created.output()).isZero();
+    cluster =
+        new ProcessCluster(folder)
+            .options(
+                "--metrics-port=auto",
+                "--appendfsync=" + APPENDFSYNC,
+                "--io-threads=1",
+                "--log-ring-size=1mb",
+                "--wal-keep-size=2mb",
+                "--group-election-timeout-ms=1000");
+    cluster.create();
+    ProcessCluster.FIRST_NODES.forEach(node -> nodes.add(SweptNode.of(cluster, node)));
     awaitRedundancy();
     write();
   }
@@ -244,12 +239,6 @@ final class CorruptionSweepIT {
           return "\n--- " + node.id() + "\n" + String.join("\n", last);
         })
         .collect(Collectors.joining());
-  }
-
-  private static boolean answers(SweptNode node) throws IOException {
-    try (Wire wire = node.connect()) {
-      return !wire.call("PING").isError();
-    }
   }
 
   private static boolean saves(SweptNode node) throws IOException {

@@ -1,17 +1,13 @@
 package io.trivet.it.corruption;
 
-import io.trivet.it.process.NodeProcess;
+import io.trivet.it.cluster.ProcessCluster;
 import io.trivet.it.process.ServerProcess;
 import io.trivet.it.wire.Wire;
-import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -19,59 +15,17 @@ import java.util.List;
 ///
 /// @param port the node port; those of the three shards follow it
 record SweptNode(String id, Path data, int port, int metricsPort, ServerProcess process) {
-  private static final int HEAP_MB = 256;
   private static final int SHARDS = 3;
   private static final int COPIES = 2;
 
-  /// A node that is not started yet.
-  static SweptNode in(Path folder, String id, String appendfsync) throws IOException {
-    Path data = folder.resolve(id);
-    int port = portWithFreeSuccessors();
-    int metricsPort = portWithFreeSuccessors();
-    Path file =
-        Files.write(
-            folder.resolve(id + ".conf"),
-            List.of(
-                "bind 127.0.0.1",
-                "port " + port,
-                "metrics-port " + metricsPort,
-                "cluster-enabled yes",
-                "cluster-port " + portWithFreeSuccessors(),
-                "node-id " + id,
-                "dir " + data,
-                "appendfsync " + appendfsync,
-                "io-threads 1",
-                "log-ring-size 1mb",
-                "wal-segment-size 1mb",
-                "wal-keep-size 2mb",
-                "group-promise-ms 1500",
-                "group-election-timeout-ms 1000"));
-    List<String> command = NodeProcess.kv(HEAP_MB);
-    command.addAll(List.of("server", file.toString()));
-    ServerProcess process = new ServerProcess(id, command, port, folder.resolve(id + ".log"));
-    return new SweptNode(id, data, port, metricsPort, process);
-  }
-
-  /// Ports are drawn ten apart, so that no row overlaps another.
-  private static int portWithFreeSuccessors() {
-    while (true) {
-      int port = FreePort.any();
-      if (port % 10 == 0 && isFree(port + 1) && isFree(port + 2) && isFree(port + SHARDS)) {
-        return port;
-      }
-    }
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return true;
-    } catch (IOException taken) {
-      return false;
-    }
-  }
-
-  String address() {
-    return "127.0.0.1:" + port;
+  /// A node that the cluster has started.
+  static SweptNode of(ProcessCluster cluster, int node) {
+    return new SweptNode(
+        "n" + node,
+        cluster.directory(node),
+        cluster.port(node),
+        cluster.metricsPort(node),
+        cluster.process(node));
   }
 
   Wire connect() throws IOException {

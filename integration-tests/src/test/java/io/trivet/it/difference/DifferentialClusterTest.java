@@ -2,11 +2,10 @@ package io.trivet.it.difference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.it.cluster.ThreeNodes;
+import io.trivet.it.cluster.ProcessCluster;
 import io.trivet.it.process.Reference;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,7 +25,8 @@ final class DifferentialClusterTest {
   @Test
   void nodePortAnswersAsOneRedis(@TempDir Path folder) throws IOException {
     try (References references = new References(folder, References.LIMITS);
-        ThreeNodes nodes = new ThreeNodes(folder, (_, command) -> configured(command))) {
+        ProcessCluster nodes =
+            new ProcessCluster(folder).options(References.arguments(References.LIMITS))) {
       nodes.create();
       nodes.served(1, "SUNION", "{a}", "{b}", "{c}");
       Documentation compared = supported(references.catalog(nodes.port(1)));
@@ -35,12 +35,6 @@ final class DifferentialClusterTest {
         assertThat(differences(servers, compared)).isEmpty();
       }
     }
-  }
-
-  private static List<String> configured(List<String> command) {
-    List<String> all = new ArrayList<>(command);
-    all.addAll(List.of(References.arguments(References.LIMITS)));
-    return all;
   }
 
   /// A node port refuses SCRIPT FLUSH in a transaction.

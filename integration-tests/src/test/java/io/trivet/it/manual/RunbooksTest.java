@@ -11,7 +11,7 @@ import io.trivet.it.process.KvCall;
 import io.trivet.it.process.KvCommand;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
-import io.trivet.raft.peer.FreePort;
+import io.trivet.raft.peer.PortLease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// 3, and 3 and 1. A full disk needs root, so `DiskFullRunbookIT` runs that runbook.
 @Tag("servers")
 final class RunbooksTest {
+  @AutoClose private static final PortLease LEASE = PortLease.block();
   private static final List<Integer> NODES = List.of(1, 2, 3);
   private static final int WARNINGS_ONLY = 3;
 
@@ -47,7 +49,7 @@ final class RunbooksTest {
 
   @BeforeEach
   void openTerminal() throws IOException {
-    terminal = new Terminal(directory, FreePort.any() - 10_000);
+    terminal = new Terminal(directory, LEASE.first());
   }
 
   @AfterEach

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.trivet.it.cluster.KvCluster;
 import io.trivet.it.group.Patience;
 import io.trivet.it.nemesis.Command;
-import io.trivet.raft.peer.FreePort;
+import io.trivet.raft.peer.PortLease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import org.json.JSONObject;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -32,8 +33,10 @@ import redis.clients.jedis.Jedis;
 @Tag("prometheus")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class PrometheusIT {
+  @AutoClose private static final PortLease LEASE = PortLease.block();
+
   /// So that the ports above it, for nodes and metrics, are below those that the system gives away.
-  private static final int PORT = FreePort.any() - 10_000;
+  private static final int PORT = LEASE.first();
 
   private static final int PROMISE_MS = 5_000;
   private static final String N1 = "127.0.0.1:" + (PORT + 3_000);

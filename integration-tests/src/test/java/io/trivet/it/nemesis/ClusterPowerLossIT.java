@@ -2,9 +2,10 @@ package io.trivet.it.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.it.cluster.ThreeNodes;
+import io.trivet.it.cluster.ProcessCluster;
 import io.trivet.it.group.Patience;
 import io.trivet.it.process.KvCommand;
+import io.trivet.it.process.NodeProcess;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
 import java.io.IOException;
@@ -43,7 +44,7 @@ final class ClusterPowerLossIT {
   @ParameterizedTest
   @ValueSource(strings = {"everysec", "always"})
   void servesAgainUnattended(String appendfsync) {
-    try (ThreeNodes nodes = nodes("--appendfsync=" + appendfsync)) {
+    try (ProcessCluster nodes = nodes("--appendfsync=" + appendfsync)) {
       nodes.create();
       long lost = 0;
       for (int cut = 0; cut < CUTS; cut++) {
@@ -62,16 +63,16 @@ final class ClusterPowerLossIT {
 
   @Test
   void waitsForOneCommandIfTheDirectiveSaysSo() {
-    try (ThreeNodes nodes = nodes("--group-auto-resume=no")) {
+    try (ProcessCluster nodes = nodes("--group-auto-resume=no")) {
       nodes.create();
-      nodes.kill(ThreeNodes.ALL);
+      nodes.kill(1, 2, 3);
       reboot(nodes);
       Patience.until(
-          () -> nodes.kv("status").output(),
-          () -> nodes.kv("status").output().contains("group-auto-resume is no"));
-      assertThat(nodes.kv("status").output()).contains("0 of 16384 slots served");
+          () -> nodes.kv("status @1").output(),
+          () -> nodes.kv("status @1").output().contains("group-auto-resume is no"));
+      assertThat(nodes.kv("status @1").output()).contains("0 of 16384 slots served");
 
-      KvCommand recover = nodes.kv("recover", "--yes");
+      KvCommand recover = nodes.kv("recover @1 --yes");
 
       assertThat(recover.exitCode()).as(recover.output()).isZero();
       nodes.served(2, "MSET", "a", "1", "b", "2", "c", "3");
@@ -79,25 +80,24 @@ final class ClusterPowerLossIT {
     }
   }
 
-  private ThreeNodes nodes(String option) {
-    ThreeNodes.ALL.forEach(node -> machines.add(new FaultyMachine(ThreeNodes.disk(folder, node))));
+  private ProcessCluster nodes(String option) {
+    ProcessCluster nodes = new ProcessCluster(folder).options(option);
+    for (int node : ProcessCluster.FIRST_NODES) {
+      machines.add(new FaultyMachine(nodes.directory(node).getParent()));
+    }
     machines.forEach(FaultyMachine::settle);
-    return new ThreeNodes(
-        folder,
-        (node, command) -> {
-          command.add(option);
-          return machines.get(node - 1).under(command);
-        });
+    return nodes.command(
+        node -> machines.get(node - 1).under(NodeProcess.command(ProcessCluster.HEAP_MB)));
   }
 
-  private void reboot(ThreeNodes nodes) {
+  private void reboot(ProcessCluster nodes) {
     machines.forEach(FaultyMachine::cutPower);
     machines.forEach(FaultyMachine::settle);
-    nodes.start(ThreeNodes.ALL);
+    nodes.start(1, 2, 3);
   }
 
   /// Returns how many acknowledged writes are gone when the cluster is whole again.
-  private long cutPower(ThreeNodes nodes) {
+  private long cutPower(ProcessCluster nodes) {
     List<Counter> counters = KEYS.stream().map(key -> new Counter(nodes.port(1), key)).toList();
     List<CompletableFuture<Void>> writers =
         counters.stream()
@@ -106,7 +106,7 @@ final class ClusterPowerLossIT {
     Patience.until(
         nodes::logs,
         () -> counters.stream().allMatch(each -> each.writes.get() >= WRITES_BETWEEN_CUTS));
-    nodes.kill(ThreeNodes.ALL);
+    nodes.kill(1, 2, 3);
     writers.forEach(CompletableFuture::join);
     reboot(nodes);
     nodes.awaitWhole();

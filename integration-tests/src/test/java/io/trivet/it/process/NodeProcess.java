@@ -104,12 +104,17 @@ public final class NodeProcess implements AutoCloseable {
 
   /// Starts a node that takes the machine for so small, in MiB, with the launcher's share of heap.
   public static NodeProcess startSmall(Path folder, int machineMb, String... directives) {
+    NodeProcess node = new NodeProcess(on(folder, smallCommand(machineMb)));
+    node.restart(directives);
+    return node;
+  }
+
+  /// Like [#command], for a machine with this much memory, in MiB.
+  public static List<String> smallCommand(int machineMb) {
     List<String> command = command(machineMb * HEAP_PERCENT / 100);
     command.add(command.indexOf("-cp"), "-XX:MaxRAM=" + machineMb + "m");
     command.add(command.indexOf("-cp"), "-XX:+UseSerialGC"); // as Java chooses there
-    NodeProcess node = new NodeProcess(on(folder, command));
-    node.restart(directives);
-    return node;
+    return command;
   }
 
   /// As [#refused], with few files.

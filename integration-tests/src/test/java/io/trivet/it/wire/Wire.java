@@ -38,8 +38,13 @@ public final class Wire implements AutoCloseable {
   ///
   /// @throws IOException if nothing listens there
   public static Wire connect(int port) throws IOException {
+    return connect(new Socket(), port);
+  }
+
+  /// Connects a socket, such as one for TLS, to a port of the loopback.
+  public static Wire connect(Socket socket, int port) throws IOException {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-    return connect(address, PATIENCE_MS, PATIENCE_MS);
+    return connect(socket, address, PATIENCE_MS, PATIENCE_MS);
   }
 
   /// Connects to any address.
@@ -49,7 +54,11 @@ public final class Wire implements AutoCloseable {
   /// @throws IOException if nothing answers there in time
   public static Wire connect(InetSocketAddress address, int connectMs, int patienceMs)
       throws IOException {
-    Socket socket = new Socket();
+    return connect(new Socket(), address, connectMs, patienceMs);
+  }
+
+  private static Wire connect(
+      Socket socket, InetSocketAddress address, int connectMs, int patienceMs) throws IOException {
     try {
       socket.connect(address, connectMs);
       socket.setTcpNoDelay(true);

@@ -13,6 +13,7 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.FirstMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapText;
+import io.trivet.raft.peer.PortLease;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,10 +25,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ClusterFilesTest {
+  @AutoClose private static final PortLease LEASE = PortLease.block();
+
   @TempDir Path folder;
 
   @Test
@@ -123,7 +127,7 @@ final class ClusterFilesTest {
     assertThatThrownBy(() -> LocalCluster.open(folder, new LoginOptions()))
         .hasMessageContaining("kv group")
         .hasMessageNotContaining("kv cluster start");
-    assertThatThrownBy(() -> ClusterFiles.write(folder, 30_000, 3, 3, List.of()))
+    assertThatThrownBy(() -> ClusterFiles.write(folder, LEASE.first(), 3, 3, List.of()))
         .hasMessageStartingWith(file + " already exists");
     assertThat(file).hasContent("group-member n1 data h:1 h:2");
   }
@@ -165,16 +169,9 @@ final class ClusterFilesTest {
         .toList();
   }
 
-  /// Where ports are free.
   private int write(int nodes, String... directives) throws IOException {
-    for (int port = 30_000; ; port += 1_000) {
-      try {
-        ClusterFiles.write(folder, port, nodes, 3, List.of(directives));
-        return port;
-      } catch (IOException inUse) {
-        assertThat(port).isLessThan(60_000);
-      }
-    }
+    ClusterFiles.write(folder, LEASE.first(), nodes, 3, List.of(directives));
+    return LEASE.first();
   }
 
   private static ServerAddress address(int port) {

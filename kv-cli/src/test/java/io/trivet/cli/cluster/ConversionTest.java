@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.cli.node.ClientPort;
-import io.trivet.cli.node.LocalPorts;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.node.NodeInfo;
 import io.trivet.cli.node.Polling;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.raft.PeerVersions;
+import io.trivet.raft.peer.PortLease;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.node.Server;
@@ -24,11 +25,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,8 +46,7 @@ final class ConversionTest {
   private static final int PORTS_PER_NODE = 20;
   private static final int WAIT_MS = 20_000;
 
-  private final int firstPort =
-      LocalPorts.freeRow(new SplittableRandom().nextInt(11_000, 15_000), 3 * PORTS_PER_NODE);
+  @AutoClose private final PortLease ports = PortLease.block();
   private final Map<Integer, Server> running = new ConcurrentHashMap<>();
   private StringWriter printed = new StringWriter();
 
@@ -165,7 +165,7 @@ final class ConversionTest {
     }
     starts.forEach(CompletableFuture::join);
     await(() -> info(1).field("standby0").contains(",in_sync=1,"));
-    await(() -> info(1).field("peer_version").equals("3"));
+    await(() -> info(1).field("peer_version").equals("" + PeerVersions.KNOWN.newest()));
     await(() -> info(3).field("group_has_vote").equals("1"));
     assertThatThrownBy(() -> convert("--yes", "--timeout", "0")).hasMessageContaining("prepared");
     assertThatThrownBy(() -> start(3)).hasMessageContaining("Add cluster-enabled yes");
@@ -303,7 +303,7 @@ final class ConversionTest {
   }
 
   private ClientPort port(int node) {
-    int port = firstPort + (node - 1) * PORTS_PER_NODE;
+    int port = ports.first() + (node - 1) * PORTS_PER_NODE;
     return new ClientPort(new ServerAddress(HOST, port), new Login(Bytes.utf8(PASSWORD)));
   }
 

@@ -1,7 +1,7 @@
 package io.trivet.cli.cluster;
 
-import io.trivet.cli.node.LocalPorts;
 import io.trivet.cli.resp.ScriptedServer;
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ final class FakeCluster implements AutoCloseable {
   private final Map<Integer, String> votes = new ConcurrentHashMap<>();
 
   FakeCluster() throws IOException {
-    firstPort = LocalPorts.freeRow(20_000, NODES * PORTS);
+    firstPort = FreePort.row(NODES * PORTS);
     map =
         """
         trivet-map 1

@@ -8,6 +8,7 @@ import io.trivet.cli.node.LocalPorts;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.raft.peer.FreePort;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,7 +26,7 @@ final class GroupFilesTest {
   @Test
   void directivesGoIntoNewFilesAndAreNotIgnoredForExistingOnes() throws IOException {
     List<String> lines = List.of("persistence none");
-    LocalGroup.openOrMake(folder, freePorts(), lines, new LoginOptions());
+    LocalGroup.openOrMake(folder, FreePort.row(3), lines, new LoginOptions());
     assertThat(Files.readAllLines(folder.resolve("n3.conf"))).containsAll(lines);
 
     LocalGroup.openOrMake(folder, 1, lines, new LoginOptions());
@@ -36,7 +37,7 @@ final class GroupFilesTest {
 
   @Test
   void filesNameTheSameMembersAndEachItsOwnNode() throws IOException {
-    int port = freePorts();
+    int port = FreePort.row(3);
     List<GroupMember> members = GroupFiles.write(folder, port, List.of());
     assertThat(members).hasSize(3);
     assertThat(members.getFirst().client()).isEqualTo(new ServerAddress("127.0.0.1", port));
@@ -53,7 +54,7 @@ final class GroupFilesTest {
 
   @Test
   void writtenFilesAreNotWrittenAgain() throws IOException {
-    LocalGroup made = LocalGroup.openOrMake(folder, freePorts(), List.of(), new LoginOptions());
+    LocalGroup made = LocalGroup.openOrMake(folder, FreePort.row(3), List.of(), new LoginOptions());
     LocalGroup opened = LocalGroup.openOrMake(folder, 1, List.of(), new LoginOptions());
     assertThat(opened.members()).isEqualTo(made.members());
   }
@@ -61,7 +62,7 @@ final class GroupFilesTest {
   @Test
   void filesThatAreLeftOfAGroupAreNotWrittenOver() throws IOException {
     Path file = Files.writeString(LocalNode.configFile(folder, "n2"), "requirepass secret");
-    assertThatThrownBy(() -> GroupFiles.write(folder, freePorts(), List.of()))
+    assertThatThrownBy(() -> GroupFiles.write(folder, FreePort.row(3), List.of()))
         .hasMessageStartingWith(file + " already exists");
     assertThat(file).hasContent("requirepass secret");
   }
@@ -104,7 +105,7 @@ final class GroupFilesTest {
   @Test
   void passwordsAreThoseOfTheMembersFiles() throws IOException {
     Login sesame = new Login(Bytes.utf8("open sesame"));
-    List<GroupMember> members = GroupFiles.write(folder, 25_001, List.of());
+    List<GroupMember> members = GroupFiles.write(folder, FreePort.row(3), List.of());
     add("n1", "requirepass \"open sesame\"");
     Path secret = folder.resolve("secret");
     Files.writeString(secret, "open sesame\nand no more\n");
@@ -121,10 +122,5 @@ final class GroupFilesTest {
 
   private void add(String id, String line) throws IOException {
     Files.writeString(LocalNode.configFile(folder, id), line + "\n", StandardOpenOption.APPEND);
-  }
-
-  /// Three free ports in a row, below those that connections come from.
-  private static int freePorts() throws IOException {
-    return LocalPorts.freeRow(22_000, 3);
   }
 }

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.cluster.Cluster;
 import io.trivet.cli.ingest.Words;
-import io.trivet.cli.node.LocalPorts;
 import io.trivet.cli.node.Polling;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
+import io.trivet.raft.peer.FreePort;
+import io.trivet.server.node.TestCluster;
 import io.trivet.storage.value.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Assumptions;
@@ -26,7 +26,6 @@ import picocli.CommandLine;
 
 /// A server for a test, on the loopback: a redis-server, or nodes of Trivet in this process.
 final class Server implements AutoCloseable {
-  private static final int PORTS_OF_A_NODE = 5;
   private static final int TIMEOUT_MS = 60_000;
 
   private final int port;
@@ -39,7 +38,7 @@ final class Server implements AutoCloseable {
 
   /// Skips the test where there is none, or fails it with `-Dtrivet.requireRedis=true`.
   static Server redis(Path folder, String... directives) throws IOException {
-    return redisAt(freePorts(2), folder, directives);
+    return redisAt(FreePort.row(2), folder, directives);
   }
 
   static Server redisAt(int port, Path folder, String... directives) throws IOException {
@@ -61,28 +60,28 @@ final class Server implements AutoCloseable {
   }
 
   static Server node(Path folder, String... directives) throws IOException {
-    int port = freePorts(1);
+    int port = FreePort.any();
     return new Server(port, List.of(start(folder, port, directives)));
   }
 
   /// Three nodes with three shards.
   static Server cluster(Path folder) throws IOException {
-    int port = freePorts(3 * PORTS_OF_A_NODE);
-    List<Closeable> nodes = new ArrayList<>();
+    TestCluster<?> nodes = TestCluster.inProcess(folder);
     List<String> create = new ArrayList<>(List.of("create", "--yes"));
-    for (int node = 0; node < 3; node++) {
-      int own = port + node * PORTS_OF_A_NODE;
-      String words =
-          "--cluster-enabled yes --group-promise-ms 5000 --node-id n%d --cluster-port %d"
-              .formatted(node, own + PORTS_OF_A_NODE - 1);
-      nodes.add(start(folder.resolve("n" + node), own, words.split(" ")));
-      create.add("127.0.0.1:" + own);
+    for (int node = 1; node <= 3; node++) {
+      nodes.start(
+          node,
+          "group-promise-ms 5000",
+          "metrics-port 0",
+          "enable-debug-command yes",
+          "loglevel warning");
+      create.add("127.0.0.1:" + nodes.port(node));
     }
     CommandLine line = new CommandLine(new Cluster());
     assertThat(
             line.setOut(new PrintWriter(new StringWriter())).execute(create.toArray(String[]::new)))
         .isZero();
-    return new Server(port, nodes);
+    return new Server(nodes.port(1), List.of(nodes::close));
   }
 
   private static Closeable start(Path folder, int port, String... directives) throws IOException {
@@ -93,10 +92,6 @@ final class Server implements AutoCloseable {
                 .split(" ")));
     words.addAll(List.of(directives));
     return io.trivet.server.Main.start(words);
-  }
-
-  private static int freePorts(int count) throws IOException {
-    return LocalPorts.freeRow(new SplittableRandom().nextInt(20_000, 29_000), count);
   }
 
   /// Asks until it is so; a server that does not answer counts as no.
@@ -122,7 +117,7 @@ final class Server implements AutoCloseable {
 
   /// Of a cluster: the port of a node's member of a shard, both from 0; its own port for -1.
   Server member(int node, int shard) {
-    return new Server(port + node * PORTS_OF_A_NODE + 1 + shard, List.of());
+    return new Server(port + node * TestCluster.PORTS_PER_NODE + 1 + shard, List.of());
   }
 
   RespClient connect() throws IOException {

@@ -1,10 +1,10 @@
 package io.trivet.server.config;
 
+import io.trivet.raft.peer.FreePort;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -98,7 +98,7 @@ final class RedisFacts {
 
   /// Runs a redis-server in a folder, asks it everything, and stops it.
   static String record(Path folder) throws IOException, InterruptedException {
-    int port = freePort();
+    int port = FreePort.any();
     Process server =
         new ProcessBuilder(
                 List.of(
@@ -168,12 +168,6 @@ final class RedisFacts {
     record.append(request).append('\n');
     reply.forEach(line -> record.append("  ").append(line).append('\n'));
     return reply;
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   private static Socket connect(int port, Process server) throws IOException, InterruptedException {

@@ -2,9 +2,7 @@ package io.trivet.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
-import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.jraft.TestAuthority;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.FirstMap;
@@ -17,12 +15,11 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,19 +32,15 @@ final class ClusterChangeTest {
   private static final String HOST = "127.0.0.1";
   private static final String PASSWORD = "secret";
 
-  private final List<MapNode> nodes =
-      IntStream.rangeClosed(1, 4)
-          .mapToObj(i -> new MapNode(new NodeId("n" + i), "", freeAddress(), freeAddress()))
-          .toList();
-  private final Map<Integer, RunningServer> running = new HashMap<>();
-
   private String host = HOST;
-
   @TempDir Path folder;
+  @AutoClose private TestCluster<RunningServer> cluster;
+  private List<MapNode> nodes;
 
-  @AfterEach
-  void stop() {
-    running.values().forEach(RunningServer::close);
+  @BeforeEach
+  void leasePorts() {
+    cluster = TestCluster.inProcess(folder);
+    nodes = cluster.mapNodes(4);
   }
 
   @Test
@@ -63,7 +56,7 @@ final class ClusterChangeTest {
     assertThat(ask(1, "CLUSTER", "APPLY", "REMOVE-NODE", "n1")).contains("Add a node first");
 
     start(4, List.of("requirepass other"));
-    try (RedisTalk stranger = running.get(4).talk()) {
+    try (RedisTalk stranger = cluster.node(4).talk()) {
       stranger.ask("AUTH", "other");
       assertThat(stranger.ask("CLUSTER", "JOIN", HOST, map())).contains("no password in common");
     }
@@ -74,7 +67,7 @@ final class ClusterChangeTest {
     assertThat(ask(2, "CLUSTER", "APPLY", "ADD-NODE", stale)).contains("not the empty node");
     assertThat(ask(2, "CLUSTER", "APPLY", "REPLACE-NODE", "n1", offer)).contains("result:applied");
 
-    RunningServer removed = running.remove(1);
+    RunningServer removed = cluster.node(1);
     removed.awaitStop();
     assertThat(removed.server().isStoppedWell()).isTrue();
     await(4, "status:done", "CLUSTER", "PROGRESS");
@@ -113,8 +106,7 @@ final class ClusterChangeTest {
     for (int node = 1; node <= 3; node++) {
       await(node, "leader:", "CLUSTER", "PROGRESS");
     }
-    stop();
-    running.clear();
+    cluster.started().forEach(cluster::stop);
 
     host = "127.0.0.2";
     for (int node = 1; node <= 4; node++) {
@@ -143,14 +135,14 @@ final class ClusterChangeTest {
     var settings = new TreeMap<>(Map.of(ClusterMap.PEER_VERSION, "3"));
     ClusterMap first = new FirstMap(Maps.CLUSTER, nodes.subList(0, 3), settings).empty(1, copies);
     for (int node = 1; node <= 3; node++) {
-      new MapFile(own(node).resolve("data/map")).write(first);
+      cluster.mapFile(node).write(first);
       start(node, lines.of(node));
     }
   }
 
   private List<String> tls(int node, TestAuthority trusted, TestAuthority.Issued shown)
       throws IOException {
-    Path own = own(node);
+    Path own = Files.createDirectories(cluster.home(node));
     trusted.write(own.resolve("ca.crt"));
     shown.write(own, "node");
     return List.of(
@@ -162,20 +154,7 @@ final class ClusterChangeTest {
 
   /// Starts a node, or restarts it with other lines.
   private void start(int number, List<String> more) throws IOException {
-    if (running.containsKey(number)) {
-      running.remove(number).close();
-    }
-    MapNode node = nodes.get(number - 1);
-    List<String> lines = new ArrayList<>(List.of("cluster-enabled yes", "shutdown-timeout 0"));
-    lines.addAll(List.of("node-id " + node.id(), "cluster-port " + node.peer().port()));
-    lines.add("requirepass " + PASSWORD);
-    lines.addAll(more);
-    RunningServer.write(own(number), node.client().port(), lines.toArray(String[]::new));
-    running.put(number, RunningServer.restart(own(number)));
-  }
-
-  private Path own(int node) throws IOException {
-    return Files.createDirectories(folder.resolve("n" + node));
+    cluster.start(number, "shutdown-timeout 0", "requirepass " + PASSWORD, String.join("\n", more));
   }
 
   private String map() {
@@ -187,15 +166,11 @@ final class ClusterChangeTest {
   }
 
   private String ask(int node, String... words) {
-    try (RedisTalk client = new RedisTalk(new Socket(host, running.get(node).port()))) {
+    try (RedisTalk client = new RedisTalk(new Socket(host, cluster.node(node).port()))) {
       client.ask("AUTH", PASSWORD);
       return String.valueOf(client.ask(words));
     } catch (IOException closed) {
       return "";
     }
-  }
-
-  private static NodeAddress freeAddress() {
-    return new NodeAddress(HOST, RunningServer.freePort());
   }
 }

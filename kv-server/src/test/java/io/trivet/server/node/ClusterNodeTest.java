@@ -7,8 +7,6 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.trivet.raft.NodeAddress;
-import io.trivet.raft.NodeId;
-import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.jraft.Newcomer;
 import io.trivet.raft.jraft.TestAuthority;
 import io.trivet.raft.map.ClusterMap;
@@ -28,10 +26,10 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,37 +40,40 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("servers")
 final class ClusterNodeTest {
   private static final String HOST = "127.0.0.1";
-  private static final int TLS_DISTANCE = -10_000;
 
   private final TestAuthority authority = TestAuthority.named("cluster");
-  private final List<MapNode> nodes =
-      Stream.of("n1", "n2", "n3")
-          .map(id -> new MapNode(new NodeId(id), "", freeAddress(), freeAddress()))
-          .toList();
-  private final ClusterMap map = Maps.of(Maps.CLUSTER, 1, nodes, 1);
-
   @TempDir Path folder;
+  @AutoClose private TestCluster<RunningServer> cluster;
+  private List<MapNode> nodes;
+  private ClusterMap map;
+
+  @BeforeEach
+  void leasePorts() {
+    cluster = TestCluster.inProcess(folder);
+    nodes = cluster.mapNodes(3);
+    map = Maps.of(Maps.CLUSTER, 1, nodes, 1);
+  }
 
   @Test
   void aNodeAsksItsSeedsUntilOneHasItsMapAndNeedsNoPassword() throws Exception {
-    mapFile(1).write(map);
+    cluster.mapFile(1).write(map);
     String seeds = "cluster-seeds " + nodes.get(1).peer() + " " + nodes.getFirst().peer();
-    try (RunningServer _ = start(2, seeds);
-        RunningServer _ = start(1, "requirepass secret")) {
-      RunningServer.await(() -> mapFile(2).read() != null);
-      assertThat(mapFile(2).read()).isEqualTo(map);
+    try (RunningServer _ = cluster.start(2, seeds);
+        RunningServer _ = cluster.start(1, "requirepass secret")) {
+      RunningServer.await(() -> cluster.mapFile(2).read() != null);
+      assertThat(cluster.mapFile(2).read()).isEqualTo(map);
     }
   }
 
   @Test
   void aNodeWithCorruptVotesAndNoMapRepairsItselfWithoutSeeds() throws Exception {
     for (int node = 1; node <= nodes.size(); node++) {
-      mapFile(node).write(map);
+      cluster.mapFile(node).write(map);
     }
     Path data = folder.resolve("n2", "data");
-    try (RunningServer first = start(1);
-        RunningServer _ = start(3)) {
-      try (RunningServer second = start(2)) {
+    try (RunningServer first = cluster.start(1);
+        RunningServer _ = cluster.start(3)) {
+      try (RunningServer second = cluster.start(2)) {
         RunningServer.await(() -> answer(first, "SET", "key", "value").equals("OK"));
         RunningServer.await(() -> answer(second, "INFO").contains("cluster_votes:map,1\r\n"));
       }
@@ -80,7 +81,7 @@ final class ClusterNodeTest {
         Files.writeString(data.resolve(file), "corrupt");
       }
 
-      try (RunningServer second = start(2)) {
+      try (RunningServer second = cluster.start(2)) {
         RunningServer.await(() -> answer(second, "INFO").contains("cluster_votes:map,1\r\n"));
         assertThat(answer(second, "METRICS"))
             .contains("trivet_raft_rejoins_total{cause=\"corrupt\"} 2")
@@ -88,20 +89,20 @@ final class ClusterNodeTest {
         RunningServer.await(() -> answer(second, "GET", "key").equals("value"));
       }
     }
-    assertThat(mapFile(2).read().clusterId()).isEqualTo(map.clusterId());
+    assertThat(cluster.mapFile(2).read().clusterId()).isEqualTo(map.clusterId());
   }
 
   /// A directory in the place of a temporary file fails its write, as a full disk does.
   @Test
   void membersThatFailedToStartRejoinOnceTheDiskIsWritable() throws Exception {
     for (int node = 1; node <= nodes.size(); node++) {
-      mapFile(node).write(map);
+      cluster.mapFile(node).write(map);
     }
     Path ofMap = folder.resolve("n1/data/keeper/log.tmp");
     Path ofShard = folder.resolve("n1/data/shard-1/raft/log.tmp");
-    try (RunningServer second = start(2);
-        RunningServer _ = start(3)) {
-      try (RunningServer first = start(1)) {
+    try (RunningServer second = cluster.start(2);
+        RunningServer _ = cluster.start(3)) {
+      try (RunningServer first = cluster.start(1)) {
         RunningServer.await(() -> answer(first, "SET", "key", "before").equals("OK"));
         RunningServer.await(() -> answer(first, "INFO").contains("cluster_votes:map,1\r\n"));
         RunningServer.await(() -> answer(second, "INFO").contains("in_sync:n1,n2\r\n"));
@@ -109,7 +110,7 @@ final class ClusterNodeTest {
       Files.createDirectory(ofMap);
       Files.createDirectory(ofShard);
 
-      try (RunningServer first = start(1)) {
+      try (RunningServer first = cluster.start(1)) {
         RunningServer.await(() -> first.page("/ready").contains(ofShard.toString()));
         RunningServer.await(() -> answer(first, "SET", "key", "after").equals("OK"));
         assertThat(answer(first, "INFO")).contains("cluster_votes:\r\n");
@@ -128,17 +129,17 @@ final class ClusterNodeTest {
   @Test
   void corruptCopyShowsInInfo() throws Exception {
     for (int node = 1; node <= nodes.size(); node++) {
-      mapFile(node).write(map);
+      cluster.mapFile(node).write(map);
     }
-    try (RunningServer first = start(1);
-        RunningServer _ = start(2);
-        RunningServer _ = start(3)) {
+    try (RunningServer first = cluster.start(1);
+        RunningServer _ = cluster.start(2);
+        RunningServer _ = cluster.start(3)) {
       RunningServer.await(() -> answer(first, "SET", "key", "value").equals("OK"));
       assertThat(answer(first, "INFO"))
           .contains("trivet_copy_corrupt:0\r\n", "cluster_corrupt_shards:\r\n");
     }
     Files.writeString(folder.resolve("n1/data/shard-1/wal/epochs"), "corrupt");
-    try (RunningServer first = start(1)) {
+    try (RunningServer first = cluster.start(1)) {
       RunningServer.await(() -> answer(first, "INFO").contains("cluster_corrupt_shards:1\r\n"));
       assertThat(answer(first, "INFO"))
           .contains("trivet_copy_corrupt:1\r\n")
@@ -149,18 +150,18 @@ final class ClusterNodeTest {
   @Test
   void aMemberThatNobodyHasConfirmedSinceItsStartReportsNoVote() throws Exception {
     for (int node = 1; node <= nodes.size(); node++) {
-      mapFile(node).write(map);
+      cluster.mapFile(node).write(map);
     }
-    try (RunningServer _ = start(1);
-        RunningServer _ = start(2);
-        RunningServer voter = start(3)) {
+    try (RunningServer _ = cluster.start(1);
+        RunningServer _ = cluster.start(2);
+        RunningServer voter = cluster.start(3)) {
       RunningServer.await(() -> answer(voter, "INFO").contains("cluster_votes:map,1\r\n"));
     }
-    try (RunningServer voter = start(3)) {
+    try (RunningServer voter = cluster.start(3)) {
       RunningServer.await(() -> answer(voter, "INFO").contains("group_has_vote:0\r\n"));
       assertThat(answer(voter, "INFO")).contains("cluster_votes:\r\n");
       assertThat(answer(voter, "METRICS")).contains("trivet_raft_members_without_vote 2");
-      try (RunningServer _ = start(1)) {
+      try (RunningServer _ = cluster.start(1)) {
         RunningServer.await(() -> answer(voter, "INFO").contains("cluster_votes:map,1\r\n"));
       }
     }
@@ -168,10 +169,10 @@ final class ClusterNodeTest {
 
   @Test
   void withTlsAMapPassesOnlyBetweenNodesThatShowTheirOwnCertificates() throws Exception {
-    mapFile(1).write(map);
+    cluster.mapFile(1).write(map);
     String seed = "cluster-seeds " + nodes.getFirst().peer();
     String otherName = seed.replace(HOST, "localhost");
-    try (RunningServer _ = start(1, tls(authority, "n1"))) {
+    try (RunningServer _ = cluster.start(1, tls(authority, "n1"))) {
       RunningServer.await(
           () -> map.equals(seeds(config(2, seed, tls(authority, "n2"))).ask(List.of())));
       assertThat(seeds(config(2, seed)).ask(List.of())).isNull();
@@ -189,11 +190,11 @@ final class ClusterNodeTest {
   @Test
   void aShardBeginsWithTheSettingsOfTheMapWhateverTheFilesSay() throws Exception {
     String text = MapText.encode(map) + "setting appendfsync always\n";
-    mapFile(2).write(MapText.decode(text));
-    mapFile(3).write(MapText.decode(text));
-    try (RunningServer first = start(1, "appendfsync no", "user app");
-        RunningServer _ = start(2);
-        RunningServer _ = start(3);
+    cluster.mapFile(2).write(MapText.decode(text));
+    cluster.mapFile(3).write(MapText.decode(text));
+    try (RunningServer first = cluster.start(1, "appendfsync no", "user app");
+        RunningServer _ = cluster.start(2);
+        RunningServer _ = cluster.start(3);
         RedisTalk maker = first.talk()) {
       assertThat(maker.ask("CLUSTER", "SELF"))
           .asString()
@@ -217,19 +218,19 @@ final class ClusterNodeTest {
             nodes,
             map.shards(),
             map.settings());
-    mapFile(1).write(kept);
-    mapFile(2).write(kept);
-    try (RunningServer keeper = start(1);
-        RunningServer other = start(2, "user ofTheFile")) {
+    cluster.mapFile(1).write(kept);
+    cluster.mapFile(2).write(kept);
+    try (RunningServer keeper = cluster.start(1);
+        RunningServer other = cluster.start(2, "user ofTheFile")) {
       RunningServer.await(
           () -> answer(other, "ACL", "SETUSER", "app", "on", ">sesame").equals("OK"));
       RunningServer.await(() -> answer(keeper, "ACL", "USERS").equals("[app, default, ofTheFile]"));
       assertThat(answer(keeper, "ACL", "DELUSER", "ofTheFile")).isEqualTo("1");
       RunningServer.await(() -> answer(other, "ACL", "USERS").equals("[app, default]"));
     }
-    byte[] stored = Base64.getDecoder().decode(mapFile(2).read().settings().get("users"));
+    byte[] stored = Base64.getDecoder().decode(cluster.mapFile(2).read().settings().get("users"));
     assertThat(stored).asString().contains("app on").doesNotContain("sesame");
-    try (RunningServer alone = start(2, "user ofTheFile")) {
+    try (RunningServer alone = cluster.start(2, "user ofTheFile")) {
       RunningServer.await(alone.server().serving()::hasStarted);
       assertThat(answer(alone, "ACL", "USERS")).isEqualTo("[app, default]");
       assertThat(answer(alone, "AUTH", "app", "sesame")).isEqualTo("OK");
@@ -239,7 +240,7 @@ final class ClusterNodeTest {
   @Test
   void clientsAreToldThePortsOfTheKindByWhichTheyCame() throws Exception {
     for (int node = 1; node <= nodes.size(); node++) {
-      mapFile(node).write(map);
+      cluster.mapFile(node).write(map);
     }
     try (RunningServer first = startWithTlsPort(1);
         RunningServer _ = startWithTlsPort(2);
@@ -247,15 +248,15 @@ final class ClusterNodeTest {
       RunningServer.await(() -> answer(first, "SET", "key", "value").equals("OK"));
       RunningServer.await(() -> answer(third.port() + 1, "GET", "key").startsWith("MOVED"));
       int plain = first.port() + 1;
-      int secure = plain + TLS_DISTANCE;
+      int secure = plain + TestCluster.TLS_OFFSET;
       assertThat(answer(third.port() + 1, "GET", "key")).endsWith(":" + plain);
-      try (RedisTalk own = talkTls(third.port() + TLS_DISTANCE);
-          RedisTalk shard = talkTls(third.port() + TLS_DISTANCE + 1)) {
+      try (RedisTalk own = talkTls(third.port() + TestCluster.TLS_OFFSET);
+          RedisTalk shard = talkTls(third.port() + TestCluster.TLS_OFFSET + 1)) {
         assertThat(own.ask("GET", "key")).isEqualTo("value");
         assertThat(own.ask("CONFIG", "GET", "tls-port"))
-            .endsWith(third.port() + TLS_DISTANCE + "]");
+            .endsWith(third.port() + TestCluster.TLS_OFFSET + "]");
         assertThat(own.ask("INFO", "server")).contains("tcp_port:" + third.port());
-        assertThat(own.ask("INFO")).contains("cluster_tls_port_distance:" + TLS_DISTANCE);
+        assertThat(own.ask("INFO")).contains("cluster_tls_port_distance:" + TestCluster.TLS_OFFSET);
         assertThat(shard.ask("INFO", "server")).contains("tcp_port:" + (third.port() + 1));
         assertThat(shard.ask("GET", "key")).isEqualTo("MOVED 12539 " + HOST + ":" + secure);
         assertThat(shard.ask("CLUSTER", "SLOTS")).contains(HOST + ", " + secure + ",");
@@ -269,13 +270,13 @@ final class ClusterNodeTest {
   @Test
   void aStandbyAsksForAFailoverWhereAllPortsAreForTls() throws Exception {
     for (int node = 1; node <= nodes.size(); node++) {
-      mapFile(node).write(map);
+      cluster.mapFile(node).write(map);
     }
     Config client = config(2, onlyTls(2));
     NodeAddress standby = nodes.get(1).client().above(1);
-    try (RunningServer _ = start(1, onlyTls(1));
-        RunningServer _ = start(2, onlyTls(2));
-        RunningServer _ = start(3, onlyTls(3))) {
+    try (RunningServer _ = cluster.start(1, onlyTls(1));
+        RunningServer _ = cluster.start(2, onlyTls(2));
+        RunningServer _ = cluster.start(3, onlyTls(3))) {
       RunningServer.await(() -> answerTls(client, standby, "ROLE").startsWith("[slave"));
       RunningServer.await(() -> answerTls(client, standby, "CLUSTER", "FAILOVER").equals("OK"));
       RunningServer.await(() -> answerTls(client, standby, "ROLE").startsWith("[master"));
@@ -303,8 +304,9 @@ final class ClusterNodeTest {
   }
 
   private RunningServer startWithTlsPort(int node) throws IOException {
-    int port = nodes.get(node - 1).client().port() + TLS_DISTANCE;
-    return start(node, tls(authority, "n" + node), "tls-port " + port, "tls-auth-clients no");
+    int port = nodes.get(node - 1).client().port() + TestCluster.TLS_OFFSET;
+    return cluster.start(
+        node, tls(authority, "n" + node), "tls-port " + port, "tls-auth-clients no");
   }
 
   private RedisTalk talkTls(int port) throws IOException {
@@ -319,8 +321,8 @@ final class ClusterNodeTest {
   /// `kv cluster create` needs that to give the map to the others.
   @Test
   void aNodeThatStartsWithAMapThatTheOthersLackTellsIt() throws Exception {
-    mapFile(1).write(map);
-    try (RunningServer first = start(1)) {
+    cluster.mapFile(1).write(map);
+    try (RunningServer first = cluster.start(1)) {
       RunningServer.await(first.server().serving()::hasStarted);
       assertThat(answer(first, "CLUSTER", "MAP")).isEqualTo(MapText.encode(map));
     }
@@ -328,12 +330,12 @@ final class ClusterNodeTest {
 
   @Test
   void aNodeThatWasStoppedWhileItWaitedForItsGroupOpensItsPortAgain() throws Exception {
-    mapFile(1).write(map);
+    cluster.mapFile(1).write(map);
     Newcomer.leave(
         config(1).get(DurabilityOptions.DIR).resolve("shard-1/raft"),
         map.groupId(map.shards().getFirst()),
         nodes.getFirst().peer());
-    try (RunningServer first = start(1)) {
+    try (RunningServer first = cluster.start(1)) {
       RunningServer.await(() -> answer(first, "PING").equals("PONG"));
     }
   }
@@ -342,19 +344,20 @@ final class ClusterNodeTest {
   @Test
   void aNodeThatCannotOpenItsOwnPortsEnds() throws Exception {
     for (int node = 1; node <= nodes.size(); node++) {
-      mapFile(node).write(map);
+      cluster.mapFile(node).write(map);
     }
-    try (RunningServer first = start(1);
-        RunningServer _ = start(2);
-        RunningServer _ = start(3)) {
+    try (RunningServer first = cluster.start(1);
+        RunningServer _ = cluster.start(2);
+        RunningServer _ = cluster.start(3)) {
       RunningServer.await(() -> answer(first, "SET", "key", "value").equals("OK"));
     }
     int port = nodes.getFirst().client().port();
     try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      assertThatThrownBy(() -> start(1).close())
+      assertThatThrownBy(() -> cluster.start(1).close())
           .hasMessageContainingAll("cannot listen on " + HOST + ":" + port, "change port or bind");
     }
-    try (RunningServer first = start(1, "unixsocket " + folder.resolve("absent", "socket"))) {
+    try (RunningServer first =
+        cluster.start(1, "unixsocket " + folder.resolve("absent", "socket"))) {
       first.awaitStop();
       assertThat(first.server().isStoppedWell()).isFalse();
     }
@@ -362,7 +365,7 @@ final class ClusterNodeTest {
 
   @Test
   void aNodeThatAwaitsItsMembersRefusesCommandsOnAllKeys() throws Exception {
-    try (RunningServer first = start(1)) {
+    try (RunningServer first = cluster.start(1)) {
       for (String command : List.of("DBSIZE", "KEYS *", "SCAN 0", "FLUSHALL")) {
         assertThat(answer(first, command.split(" "))).contains("CLUSTERDOWN The cluster is down");
       }
@@ -372,17 +375,17 @@ final class ClusterNodeTest {
   @Test
   void aNodeThatIsLeftAloneTakesNoClientsOfAShardUntilAnotherIsBack() throws Exception {
     for (int node = 1; node <= nodes.size(); node++) {
-      mapFile(node).write(map);
+      cluster.mapFile(node).write(map);
     }
-    try (RunningServer first = start(1)) {
-      try (RunningServer _ = start(2);
-          RunningServer _ = start(3)) {
+    try (RunningServer first = cluster.start(1)) {
+      try (RunningServer _ = cluster.start(2);
+          RunningServer _ = cluster.start(3)) {
         RunningServer.await(() -> answer(first, "SET", "key", "value").equals("OK"));
       }
       RunningServer.await(() -> first.page("/ready").contains("cannot reach a majority"));
       assertThat(answer(first.port() + 1, "PING")).isEmpty();
       assertThat(answer(first, "PING")).isEqualTo("PONG");
-      try (RunningServer _ = start(2)) {
+      try (RunningServer _ = cluster.start(2)) {
         RunningServer.await(() -> answer(first.port() + 1, "PING").equals("PONG"));
       }
     }
@@ -390,7 +393,7 @@ final class ClusterNodeTest {
 
   @Test
   void aNodeWithoutAMapGivesClientsNoTableToRouteBy() throws Exception {
-    try (RunningServer first = start(1)) {
+    try (RunningServer first = cluster.start(1)) {
       for (String subcommand : List.of("SLOTS", "SHARDS", "NODES")) {
         assertThat(answer(first, "CLUSTER", subcommand)).contains("in no cluster yet");
       }
@@ -410,29 +413,15 @@ final class ClusterNodeTest {
     }
   }
 
-  private static NodeAddress freeAddress() {
-    return new NodeAddress(HOST, RunningServer.freePort());
-  }
-
-  private MapFile mapFile(int node) {
-    return new MapFile(folder.resolve("n" + node, "data", "map"));
-  }
-
-  private RunningServer start(int node, String... lines) throws IOException {
-    return RunningServer.restart(write(node, lines).getParent());
-  }
-
   private Config config(int node, String... lines) throws IOException {
     return RunningServer.load(write(node, lines));
   }
 
   private Path write(int number, String... lines) throws IOException {
-    MapNode node = nodes.get(number - 1);
-    List<String> all = new ArrayList<>(List.of("cluster-enabled yes", "node-id " + node.id()));
-    all.add("cluster-port " + node.peer().port());
-    all.addAll(List.of(lines));
-    Path own = Files.createDirectories(folder.resolve(node.id().text()));
-    return RunningServer.write(own, node.client().port(), all.toArray(String[]::new));
+    return RunningServer.write(
+        Files.createDirectories(cluster.home(number)),
+        cluster.port(number),
+        cluster.clusterDirectives(number, lines));
   }
 
   /// The lines of a node that shows the cluster's certificate for an id.

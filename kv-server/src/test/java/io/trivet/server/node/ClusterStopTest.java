@@ -2,21 +2,18 @@ package io.trivet.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.raft.NodeAddress;
-import io.trivet.raft.NodeId;
-import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,13 +28,17 @@ final class ClusterStopTest {
   /// One for each shard.
   private static final List<String> KEYS = List.of("b", "c", "a");
 
-  private final List<MapNode> nodes =
-      Stream.of("n1", "n2", "n3")
-          .map(id -> new MapNode(new NodeId(id), "", freeAddress(), freeAddress()))
-          .toList();
-  private final ClusterMap map = Maps.of(Maps.CLUSTER, 1, nodes, KEYS.size());
-
   @TempDir Path folder;
+  @AutoClose private TestCluster<RunningServer> cluster;
+  private List<MapNode> nodes;
+  private ClusterMap map;
+
+  @BeforeEach
+  void leasePorts() {
+    cluster = TestCluster.inProcess(folder);
+    nodes = cluster.mapNodes(3);
+    map = Maps.of(Maps.CLUSTER, 1, nodes, KEYS.size());
+  }
 
   @Test
   void clientOfAnotherNodeSeesNoErrorAndTheOthersStayReady() throws IOException {
@@ -72,19 +73,7 @@ final class ClusterStopTest {
   }
 
   private RunningServer start(int number) throws IOException {
-    MapNode node = nodes.get(number - 1);
-    Path own = Files.createDirectories(folder.resolve(node.id().text()));
-    new MapFile(own.resolve("data").resolve("map")).write(map);
-    RunningServer.write(
-        own,
-        node.client().port(),
-        "cluster-enabled yes",
-        "node-id " + node.id(),
-        "cluster-port " + node.peer().port());
-    return RunningServer.restart(own);
-  }
-
-  private static NodeAddress freeAddress() {
-    return new NodeAddress("127.0.0.1", RunningServer.freePort());
+    cluster.mapFile(number).write(map);
+    return cluster.start(number);
   }
 }

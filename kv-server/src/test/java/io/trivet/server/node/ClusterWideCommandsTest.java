@@ -2,11 +2,7 @@ package io.trivet.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.raft.NodeAddress;
-import io.trivet.raft.NodeId;
-import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
-import io.trivet.raft.map.MapNode;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
@@ -22,6 +18,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,30 +38,20 @@ final class ClusterWideCommandsTest {
   /// One of each shard, in their order.
   private static final List<String> KEYS = List.of("b", "c", "a");
 
-  private final List<MapNode> nodes =
-      NODES.stream()
-          .map(i -> new MapNode(new NodeId("n" + i), "", freeAddress(), freeAddress()))
-          .toList();
   private final Map<Integer, RunningServer> running = new HashMap<>();
   private final List<RedisTalk> clients = new ArrayList<>();
+  @AutoClose private TestCluster<RunningServer> cluster;
   private Path folder;
   private RedisTalk client;
 
   @BeforeAll
   void create(@TempDir Path directory) throws IOException {
     folder = directory;
-    ClusterMap map = Maps.upgraded(Maps.of(Maps.CLUSTER, 1, nodes, 3));
+    cluster = TestCluster.inProcess(folder);
+    ClusterMap map = Maps.upgraded(Maps.of(Maps.CLUSTER, 1, cluster.mapNodes(3), 3));
     for (int number : NODES) {
-      MapNode node = nodes.get(number - 1);
-      Path own = Files.createDirectories(folder.resolve("n" + number));
-      new MapFile(own.resolve("data/map")).write(map);
-      RunningServer.write(
-          own,
-          node.client().port(),
-          "cluster-enabled yes",
-          "node-id " + node.id(),
-          "cluster-port " + node.peer().port());
-      start(number);
+      cluster.mapFile(number).write(map);
+      running.put(number, cluster.start(number));
     }
   }
 
@@ -343,7 +330,7 @@ final class ClusterWideCommandsTest {
   }
 
   private int port(int node) {
-    return nodes.get(node - 1).client().port();
+    return cluster.port(node);
   }
 
   private RedisTalk connect(int node) throws IOException {
@@ -369,9 +356,5 @@ final class ClusterWideCommandsTest {
     } catch (IOException closed) {
       return "";
     }
-  }
-
-  private static NodeAddress freeAddress() {
-    return new NodeAddress(HOST, RunningServer.freePort());
   }
 }

@@ -2,9 +2,7 @@ package io.trivet.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
-import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
@@ -15,7 +13,8 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,19 +28,21 @@ import org.junit.jupiter.api.io.TempDir;
 final class MemberMoveTest {
   private static final String HOST = "127.0.0.1";
   private static final String CONNECTIONS = "trivet_connections{shard=\"";
-
-  private final List<MapNode> nodes =
-      IntStream.rangeClosed(1, 7)
-          .mapToObj(i -> new MapNode(id(i), "", freeAddress(), freeAddress()))
-          .toList();
-
   @TempDir Path folder;
+  @AutoClose private TestCluster<RunningServer> cluster;
+  private List<MapNode> nodes;
+
+  @BeforeEach
+  void leasePorts() {
+    cluster = TestCluster.inProcess(folder);
+    nodes = cluster.mapNodes(7);
+  }
 
   @Test
   void copyMovesToAnotherNodeAndThenChangesPlacesWithTheVoter() throws Exception {
     ClusterMap founding = first();
     for (int node = 1; node <= 4; node++) {
-      mapFile(node).write(founding);
+      cluster.mapFile(node).write(founding);
     }
     try (RunningServer first = start(1);
         RunningServer second = start(2);
@@ -49,7 +50,7 @@ final class MemberMoveTest {
         RunningServer fourth = start(4)) {
       RunningServer.await(() -> answer(first.port(), "SET", "key", "value").equals("OK"));
       for (int node = 1; node <= 3; node++) {
-        Path record = data(node).resolve("shard-1").resolve(ShardDirectories.RECORD);
+        Path record = cluster.directory(node).resolve("shard-1").resolve(ShardDirectories.RECORD);
         RunningServer.await(() -> Files.exists(record));
       }
 
@@ -59,13 +60,19 @@ final class MemberMoveTest {
       expectNodePortClientsAtHome(second);
 
       ClusterMap moving = Maps.exchanged(Maps.active(founding), 1, id(2), id(4));
-      tell(moving, () -> inSync(fourth, "n1,n4") && !Files.exists(data(2).resolve("shard-1/wal")));
+      tell(
+          moving,
+          () ->
+              inSync(fourth, "n1,n4")
+                  && !Files.exists(cluster.directory(2).resolve("shard-1/wal")));
       assertThat(second.page("/ready")).startsWith("200");
-      assertThat(data(2).resolve("shard-1/raft")).as("its vote, until the report").exists();
+      assertThat(cluster.directory(2).resolve("shard-1/raft"))
+          .as("its vote, until the report")
+          .exists();
       RunningServer.await(() -> first.page("/metrics").contains("standby=\"n4\""));
 
       ClusterMap moved = Maps.reported(moving, 1, 1);
-      tell(moved, () -> !Files.exists(data(2).resolve("shard-1")));
+      tell(moved, () -> !Files.exists(cluster.directory(2).resolve("shard-1")));
       RunningServer.await(() -> answer(second.port() + 1, "GET", "key").contains("MOVED"));
       assertThat(answer(second.port() + 1, "FLUSHALL")).contains("MOVED");
       assertThat(answer(second.port(), "GET", "key")).isEqualTo("value");
@@ -77,7 +84,8 @@ final class MemberMoveTest {
       ClusterMap converting = Maps.exchanged(moved, 1, id(1), id(3));
       tell(
           converting,
-          () -> inSync(third, "n3,n4") && !Files.exists(data(1).resolve("shard-1/wal")));
+          () ->
+              inSync(third, "n3,n4") && !Files.exists(cluster.directory(1).resolve("shard-1/wal")));
       RunningServer.await(() -> answer(first.port(), "GET", "key").equals("value"));
       for (RedisTalk client : List.of(ofPrimary, ofStandby)) {
         assertThat(client.ask("EXEC")).as("queued before the moves").isEqualTo("[value]");
@@ -117,7 +125,7 @@ final class MemberMoveTest {
   }
 
   private void tell(ClusterMap map, RunningServer.Condition isFollowed) throws IOException {
-    mapFile(5).write(map);
+    cluster.mapFile(5).write(map);
     try (RunningServer _ = start(5)) {
       RunningServer.await(isFollowed);
     }
@@ -139,28 +147,7 @@ final class MemberMoveTest {
     return new NodeId("n" + node);
   }
 
-  private static NodeAddress freeAddress() {
-    return new NodeAddress(HOST, RunningServer.freePort());
-  }
-
-  private Path data(int node) {
-    return folder.resolve("n" + node, "data");
-  }
-
-  private MapFile mapFile(int node) {
-    return new MapFile(data(node).resolve("map"));
-  }
-
   private RunningServer start(int number) throws IOException {
-    MapNode node = nodes.get(number - 1);
-    Path own = Files.createDirectories(folder.resolve(node.id().text()));
-    RunningServer.write(
-        own,
-        node.client().port(),
-        "cluster-enabled yes",
-        "node-id " + node.id(),
-        "cluster-port " + node.peer().port(),
-        "shutdown-timeout 0");
-    return RunningServer.restart(own);
+    return cluster.start(number, "shutdown-timeout 0");
   }
 }

@@ -2,9 +2,7 @@ package io.trivet.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
-import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.FirstMap;
 import io.trivet.raft.map.MapNode;
@@ -20,9 +18,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,20 +37,21 @@ final class MemberSplitTest {
   /// In slots 3300 and 15495.
   private static final List<String> COUNTERS = List.of("b", "a");
 
-  private final List<MapNode> nodes =
-      IntStream.rangeClosed(1, 3)
-          .mapToObj(i -> new MapNode(new NodeId("n" + i), "", freeAddress(), freeAddress()))
-          .toList();
-  private final List<RunningServer> running = new ArrayList<>();
   private final List<NodeId> copies = new ArrayList<>();
   private final AtomicBoolean isWriting = new AtomicBoolean(true);
-
   @TempDir Path folder;
+  @AutoClose private TestCluster<RunningServer> cluster;
+  private List<MapNode> nodes;
+
+  @BeforeEach
+  void leasePorts() {
+    cluster = TestCluster.inProcess(folder);
+    nodes = cluster.mapNodes(3);
+  }
 
   @AfterEach
   void stop() {
     isWriting.set(false);
-    running.forEach(RunningServer::close);
   }
 
   @Test
@@ -117,7 +117,7 @@ final class MemberSplitTest {
         new FutureTask<>(() -> {
           long count = 0;
           long longestNs = 0;
-          try (RedisTalk client = running.get(node - 1).talk()) {
+          try (RedisTalk client = cluster.node(node).talk()) {
             while (isWriting.get()) {
               long sentNs = System.nanoTime();
               assertThat(client.ask("INCR", key))
@@ -138,19 +138,9 @@ final class MemberSplitTest {
     var settings = new TreeMap<>(Map.of(ClusterMap.PEER_VERSION, "3"));
     ClusterMap first = new FirstMap(Maps.CLUSTER, nodes, settings).empty(1, 2);
     copies.addAll(first.shard(1).copies());
-    for (MapNode node : nodes) {
-      Path own = Files.createDirectories(folder.resolve(node.id().text()));
-      new MapFile(own.resolve("data/map")).write(first);
-      RunningServer.write(
-          own,
-          node.client().port(),
-          "cluster-enabled yes",
-          "node-id " + node.id(),
-          "cluster-port " + node.peer().port(),
-          "shard-ports 3",
-          "wal-segment-size 64mb",
-          "shutdown-timeout 0");
-      running.add(RunningServer.restart(own));
+    for (int node = 1; node <= nodes.size(); node++) {
+      cluster.mapFile(node).write(first);
+      cluster.start(node, "shard-ports 3", "wal-segment-size 64mb", "shutdown-timeout 0");
     }
   }
 
@@ -159,11 +149,7 @@ final class MemberSplitTest {
   }
 
   private String ask(int node, String... words) {
-    return askPort(port(node), words);
-  }
-
-  private int port(int node) {
-    return nodes.get(node - 1).client().port();
+    return askPort(cluster.port(node), words);
   }
 
   private static String askPort(int port, String... words) {
@@ -174,9 +160,5 @@ final class MemberSplitTest {
     } catch (IOException closed) {
       return "";
     }
-  }
-
-  private static NodeAddress freeAddress() {
-    return new NodeAddress(HOST, RunningServer.freePort());
   }
 }

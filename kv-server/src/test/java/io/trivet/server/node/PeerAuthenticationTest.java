@@ -3,10 +3,7 @@ package io.trivet.server.node;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.raft.NodeAddress;
-import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.KnownPeersFile;
-import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.server.cluster.Maps;
@@ -17,14 +14,11 @@ import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,46 +31,43 @@ final class PeerAuthenticationTest {
   private static final String HOST = "127.0.0.1";
   private static final List<Integer> NODES = List.of(1, 2, 3);
 
-  private final List<MapNode> nodes =
-      Stream.of("n1", "n2", "n3")
-          .map(id -> new MapNode(new NodeId(id), "", freeAddress(), freeAddress()))
-          .toList();
-  private final ClusterMap map =
-      Maps.of(Maps.CLUSTER, 1, nodes, 1).nextWith(ClusterMap.PEER_VERSION, "3");
-  private final Map<Integer, RunningServer> running = new ConcurrentHashMap<>();
   private int lostDisks;
-
   @TempDir Path folder;
+  @AutoClose private TestCluster<RunningServer> cluster;
+  private List<MapNode> nodes;
+  private ClusterMap map;
 
-  @AfterEach
-  void stop() {
-    running.values().forEach(RunningServer::close);
+  @BeforeEach
+  void leasePorts() {
+    cluster = TestCluster.inProcess(folder);
+    nodes = cluster.mapNodes(3);
+    map = Maps.of(Maps.CLUSTER, 1, nodes, 1).nextWith(ClusterMap.PEER_VERSION, "3");
   }
 
   @Test
   void aClusterOutlivesARotationThatOneNodeMissesAndTheLossOfADisk() throws Exception {
     for (int node : NODES) {
-      new MapFile(data(node).resolve("map")).write(map);
-      startOfCluster(node, "requirepass first");
+      cluster.mapFile(node).write(map);
+      cluster.start(node, "requirepass first");
     }
     awaitWrite(3, "first");
     expectNoAnswerToTheOldHandshake(1);
     assertThat(ask(1, "first", "INFO", "server")).contains("trivet_peer_protection:password");
 
-    running.remove(3).close();
+    cluster.stop(3);
     assertThat(ask(1, "first", "CONFIG", "SET", "requirepass", "second")).isEqualTo("OK");
     assertThat(ask(2, "first", "CONFIG", "SET", "requirepass", "second")).isEqualTo("OK");
-    startOfCluster(3, "requirepass first");
+    cluster.start(3, "requirepass first");
     awaitWrite(3, "first");
 
     loseDisk(3);
-    startOfCluster(3, "requirepass first", "cluster-seeds " + nodes.getFirst().peer());
+    cluster.start(3, "requirepass first", "cluster-seeds " + nodes.getFirst().peer());
     RunningServer.await(() -> hasCounted(1, "second", "password"));
-    assertThat(data(3).resolve("map")).doesNotExist();
+    assertThat(cluster.directory(3).resolve("map")).doesNotExist();
     assertThat(ask(3, "first", "CONFIG", "SET", "requirepass", "second")).isEqualTo("OK");
     awaitWrite(3, "second");
 
-    Path keys = data(1).resolve(Peering.KNOWN_PEERS);
+    Path keys = cluster.directory(1).resolve(Peering.KNOWN_PEERS);
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(keys)))
         .isEqualTo("rw-------");
     String privateKey =
@@ -88,13 +79,13 @@ final class PeerAuthenticationTest {
   @Test
   void aPasswordThatOnlyTheMapHasClosesThePeerPortToANewNode() throws Exception {
     for (int node : NODES) {
-      new MapFile(data(node).resolve("map")).write(map);
-      startOfCluster(node);
+      cluster.mapFile(node).write(map);
+      cluster.start(node);
     }
     awaitWrite(3, "");
     RunningServer.await(() -> ask(1, "", "ACL", "SETUSER", "default", ">kept").equals("OK"));
     loseDisk(3);
-    startOfCluster(3, "cluster-seeds " + nodes.getFirst().peer());
+    cluster.start(3, "cluster-seeds " + nodes.getFirst().peer());
     RunningServer.await(() -> hasCounted(1, "kept", "password"));
     assertThat(ask(3, "", "CLUSTER", "ADOPT", ask(1, "kept", "CLUSTER", "MAP"))).isEqualTo("OK");
     awaitWrite(3, "kept");
@@ -118,14 +109,14 @@ final class PeerAuthenticationTest {
     startGroup(lines + "max-peer-version 2");
     awaitWrite(1, "first");
     for (int node : List.of(3, 2, 1)) {
-      running.remove(node).close();
+      cluster.stop(node);
       start(node, lines);
       RunningServer.await(() ->
           ask(1, "first", "INFO").contains("master_link_status:up")
               || ask(2, "first", "INFO").contains("master_link_status:up"));
     }
     for (int node : NODES) {
-      KnownPeersFile file = Peering.knownPeersFile(data(node));
+      KnownPeersFile file = Peering.knownPeersFile(cluster.directory(node));
       RunningServer.await(() -> String.valueOf(file.read()).contains("stage UPGRADED"));
     }
     try (Socket socket = new Socket(HOST, nodes.getFirst().peer().port())) {
@@ -140,8 +131,8 @@ final class PeerAuthenticationTest {
     String lines = "requirepass first\n" + group();
     startGroup(lines);
     awaitWrite(1, "first");
-    NODES.forEach(node -> running.remove(node).close());
-    Files.delete(data(3).resolve(Peering.KNOWN_PEERS));
+    NODES.forEach(node -> cluster.stop(node));
+    Files.delete(cluster.directory(3).resolve(Peering.KNOWN_PEERS));
     start(3, lines);
     try (Socket socket = new Socket(HOST, nodes.getLast().peer().port())) {
       socket.getOutputStream().write("TVRL".getBytes(US_ASCII));
@@ -191,7 +182,7 @@ final class PeerAuthenticationTest {
   }
 
   private String ask(int node, String password, String... words) {
-    try (RedisTalk client = running.get(node).talk()) {
+    try (RedisTalk client = cluster.node(node).talk()) {
       client.ask("AUTH", "default", password);
       return client.ask(words);
     } catch (IOException closed) {
@@ -200,28 +191,11 @@ final class PeerAuthenticationTest {
   }
 
   private void loseDisk(int node) throws IOException {
-    running.remove(node).close();
-    Files.move(data(node), folder.resolve("lost-" + lostDisks++));
-  }
-
-  private void startOfCluster(int node, String... lines) throws IOException {
-    String port = "cluster-port " + nodes.get(node - 1).peer().port();
-    start(node, "cluster-enabled yes", port, String.join("\n", lines));
+    cluster.stop(node);
+    Files.move(cluster.directory(node), folder.resolve("lost-" + lostDisks++));
   }
 
   private void start(int node, String... lines) throws IOException {
-    List<String> all = new ArrayList<>(List.of(lines));
-    all.add("node-id n" + node);
-    Path own = Files.createDirectories(data(node).getParent());
-    RunningServer.write(own, nodes.get(node - 1).client().port(), all.toArray(String[]::new));
-    running.put(node, RunningServer.restart(own));
-  }
-
-  private Path data(int node) {
-    return folder.resolve("n" + node).resolve("data");
-  }
-
-  private static NodeAddress freeAddress() {
-    return new NodeAddress(HOST, RunningServer.freePort());
+    cluster.startStandalone(node, String.join("\n", lines), "node-id n" + node);
   }
 }

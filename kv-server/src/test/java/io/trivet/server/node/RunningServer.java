@@ -1,37 +1,27 @@
 package io.trivet.server.node;
 
+import io.trivet.raft.peer.FreePort;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
 
 /// A whole node in this process, on free ports of the loopback, with its data and its configuration
 /// file in a folder.
-final class RunningServer implements AutoCloseable {
-  private static final int FIRST_PORT = 20_000;
-  private static final int END_PORT = 29_000;
+public final class RunningServer implements AutoCloseable {
   private static final int ROW = 4;
-  private static final int MOST_CLAIMS = 100;
   private static final long LOOK_EVERY_NS = 500_000;
-  private static final Queue<DatagramSocket> CLAIMS = new ArrayDeque<>();
 
   private final int port;
   private final Path file;
@@ -82,16 +72,9 @@ final class RunningServer implements AutoCloseable {
     }
   }
 
-  /// The first of a row of ports, for a node and its shards, on which nothing listens, nor 3000
-  /// above it. No test is given one of these soon after, in any process.
-  static synchronized int freePort() {
-    SplittableRandom random = new SplittableRandom();
-    while (true) {
-      int port = random.nextInt(FIRST_PORT, END_PORT) / ROW * ROW;
-      if (claim(port) && claim(port + 3_000)) {
-        return port;
-      }
-    }
+  /// Leases a row of ports for a node and its shards, and returns the first.
+  static int freePort() {
+    return FreePort.row(ROW);
   }
 
   /// The lines that name the members n1, n2 and n3 of a group, the last its voter.
@@ -105,29 +88,6 @@ final class RunningServer implements AutoCloseable {
               .formatted(i + 1, i < 2 ? "data" : "voter", ports[i], freePort()));
     }
     return lines.toString();
-  }
-
-  /// By holding the port of UDP with the same number.
-  private static boolean claim(int row) {
-    try {
-      CLAIMS.add(new DatagramSocket(row, InetAddress.getLoopbackAddress()));
-    } catch (SocketException taken) {
-      return false;
-    }
-    if (CLAIMS.size() > MOST_CLAIMS) {
-      CLAIMS.remove().close();
-    }
-    return IntStream.range(row, row + ROW).allMatch(RunningServer::isFree);
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-      return true;
-    } catch (IOException taken) {
-      return false;
-    }
   }
 
   int port() {

@@ -3,10 +3,7 @@ package io.trivet.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.trivet.raft.NodeAddress;
-import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.MapFile;
-import io.trivet.raft.map.MapNode;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
@@ -16,8 +13,6 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -140,16 +135,12 @@ final class ServerStartTest {
   /// They know it by its first map for good.
   @Test
   void theOtherNodesFindOneWhosePortChangedWhereItWas() throws IOException {
-    List<MapNode> nodes = new ArrayList<>();
-    for (int i = 1; i <= 3; i++) {
-      NodeAddress clients = new NodeAddress("127.0.0.1", RunningServer.freePort() - 10_000);
-      nodes.add(new MapNode(new NodeId("n" + i), "", clients, clients.above(10_000)));
-    }
-    new MapFile(folder.resolve("data").resolve("map")).write(Maps.of(Maps.CLUSTER, 1, nodes, 1));
-    try (RunningServer _ = RunningServer.start(folder, "cluster-enabled yes", "node-id n1");
-        Socket peer =
-            new Socket(InetAddress.getLoopbackAddress(), nodes.getFirst().peer().port())) {
-      assertThat(peer.isConnected()).isTrue();
+    try (TestCluster<RunningServer> cluster = TestCluster.inProcess(folder)) {
+      cluster.mapFile(1).write(Maps.of(Maps.CLUSTER, 1, cluster.mapNodes(3), 1));
+      cluster.start(1, "port " + cluster.port(4), "cluster-port 0");
+      try (Socket peer = new Socket(InetAddress.getLoopbackAddress(), cluster.peerPort(1))) {
+        assertThat(peer.isConnected()).isTrue();
+      }
     }
   }
 

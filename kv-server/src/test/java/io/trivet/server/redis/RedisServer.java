@@ -1,8 +1,8 @@
 package io.trivet.server.redis;
 
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ public final class RedisServer implements AutoCloseable {
 
   /// Starts one that keeps its files in `folder`.
   public static RedisServer start(Path folder, String... options) throws IOException {
-    int port = freePort();
+    int port = FreePort.any();
     List<String> command =
         new ArrayList<>(
             List.of("redis-server", "--port", Integer.toString(port), "--bind", "127.0.0.1"));
@@ -53,11 +53,5 @@ public final class RedisServer implements AutoCloseable {
   public void close() {
     process.destroy();
     process.onExit().join();
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }
