@@ -8,12 +8,14 @@ import io.trivet.server.config.ProcessOptions;
 import io.trivet.server.node.Server;
 import io.trivet.server.process.DescriptorLimit;
 import io.trivet.server.process.FatalError;
+import io.trivet.server.process.GcWatchdog;
 import io.trivet.server.process.Machine;
 import io.trivet.server.process.ProcessLog;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.web.OwnNode;
 import io.trivet.server.web.Site;
 import io.trivet.storage.platform.SystemCalls;
+import io.trivet.storage.time.SystemClock;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -50,6 +52,11 @@ public final class Main {
     Thread stopper = Server.THREADS.newThread(() -> stopBySignal(running.get()));
     stopper.setName("stop");
     Runtime.getRuntime().addShutdownHook(stopper);
+    Thread watchdog =
+        Server.THREADS
+            .daemons("gc-watchdog")
+            .newThread(() -> GcWatchdog.run(new SystemClock()::monotonicNs));
+    watchdog.start();
     try {
       Server server = start(source, console);
       running.set(server);
@@ -61,6 +68,7 @@ public final class Main {
         throw new IOException("the server did not stop cleanly; see its log");
       }
     } finally {
+      watchdog.interrupt();
       forget(stopper);
     }
   }

@@ -7,7 +7,8 @@ public enum ExitStatus {
   USAGE(2, "The command line is invalid; nothing was done."),
   ATTENTION(3, "Action is advised: doctor found only warnings, or upgrade-check needs a failover."),
   UNVERIFIED(4, "upgrade-check found no obstacle, but could not check everything."),
-  FATAL(74, "The server exited because a disk write or a thread failed.");
+  FATAL(74, "The server exited because a disk write or a thread failed."),
+  FULL_HEAP(75, "The server exited because its heap was full and it only collected garbage.");
 
   private final int code;
   private final String meaning;

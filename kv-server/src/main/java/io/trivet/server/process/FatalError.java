@@ -15,6 +15,13 @@ public final class FatalError {
   /// EX_IOERR of sysexits: the supervisor sees that it was the disk.
   private static final int EXIT_IO_ERROR = 74;
 
+  /// EX_TEMPFAIL of sysexits: a restart helps.
+  private static final int EXIT_FULL_HEAP = 75;
+
+  private static final String FULL_HEAP =
+      "the heap is full and the process only collects garbage; exiting. Restart the server,"
+          + " with more memory or a larger heap (KV_JAVA_OPTS=-Xmx...) if this recurs";
+
   private FatalError() {}
 
   /// From now on what a thread does not catch ends the process. This also readies this class: with
@@ -32,6 +39,16 @@ public final class FatalError {
         halt(cause);
       }
     };
+  }
+
+  /// Ends a process that only collects garbage.
+  static void haltForFullHeap() {
+    try {
+      LOG.error(FULL_HEAP);
+      System.err.println("kv: " + FULL_HEAP);
+    } finally {
+      Runtime.getRuntime().halt(EXIT_FULL_HEAP);
+    }
   }
 
   /// Ends the process at once, before anything false is answered, also if there is no memory left

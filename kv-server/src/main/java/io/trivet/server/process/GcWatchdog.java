@@ -1,0 +1,89 @@
+package io.trivet.server.process;
+
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// Ends a process that only collects garbage. The Serial and G1 collectors throw no
+/// `OutOfMemoryError` while each collection frees a little, so such a node would neither serve nor
+/// be restarted.
+///
+/// Each of several consecutive periods must have a full collection, consist almost only of pauses,
+/// and leave the old generation full. A suspended process stretches only one period, and an
+/// overloaded machine slows the application as much as the collector.
+///
+/// Threads: one.
+public final class GcWatchdog {
+  private static final long PERIOD_MS = 2_000;
+  private static final int PERIODS = 5;
+  private static final int PAUSED_PERCENT = 85;
+  private static final int FULL_PERCENT = 85;
+  private static final Set<String> FULL_COLLECTORS =
+      Set.of("MarkSweepCompact", "G1 Old Generation", "PS MarkSweep");
+  private static final Set<String> OLD_POOLS = Set.of("Tenured Gen", "G1 Old Gen", "PS Old Gen");
+
+  private long lastMs;
+  private long lastPausedMs;
+  private long lastFullCollections;
+  private int periods;
+
+  GcWatchdog(long nowMs) {
+    this.lastMs = nowMs;
+  }
+
+  /// Watches this JVM until the thread is interrupted.
+  public static void run(LongSupplier monotonicNs) {
+    GcWatchdog watchdog = new GcWatchdog(TimeUnit.NANOSECONDS.toMillis(monotonicNs.getAsLong()));
+    List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
+    try {
+      do {
+        Thread.sleep(PERIOD_MS);
+      } while (!watchdog.sample(collectors, monotonicNs.getAsLong()));
+      FatalError.haltForFullHeap();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean sample(List<GarbageCollectorMXBean> collectors, long nowNs) {
+    long pausedMs = 0;
+    long fullCollections = 0;
+    for (GarbageCollectorMXBean collector : collectors) {
+      pausedMs += collector.getCollectionTime();
+      fullCollections +=
+          FULL_COLLECTORS.contains(collector.getName()) ? collector.getCollectionCount() : 0;
+    }
+    return isThrashing(
+        TimeUnit.NANOSECONDS.toMillis(nowNs), pausedMs, fullCollections, oldPercent());
+  }
+
+  private static long oldPercent() {
+    for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
+      if (OLD_POOLS.contains(pool.getName())) {
+        MemoryUsage usage = pool.getCollectionUsage();
+        return 100 * usage.getUsed() / Math.max(1, usage.getMax());
+      }
+    }
+    return 0;
+  }
+
+  /// Ends a period, with the JVM's totals since its start.
+  ///
+  /// @param oldPercent how full the old generation was after its last collection
+  boolean isThrashing(long nowMs, long pausedMs, long fullCollections, long oldPercent) {
+    boolean isLost =
+        fullCollections > lastFullCollections
+            && 100 * (pausedMs - lastPausedMs) >= PAUSED_PERCENT * (nowMs - lastMs)
+            && oldPercent >= FULL_PERCENT;
+    periods = isLost ? periods + 1 : 0;
+    lastMs = nowMs;
+    lastPausedMs = pausedMs;
+    lastFullCollections = fullCollections;
+    return periods >= PERIODS;
+  }
+}

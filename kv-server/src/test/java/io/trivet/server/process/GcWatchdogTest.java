@@ -1,0 +1,96 @@
+package io.trivet.server.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.storage.time.SystemClock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// When a process counts as only collecting garbage.
+final class GcWatchdogTest {
+  private final GcWatchdog watchdog = new GcWatchdog(0);
+  private long nowMs;
+  private long pausedMs;
+  private long collections;
+
+  private boolean pass(int periods, long ms, long paused, int full, int oldPercent) {
+    boolean isThrashing = false;
+    for (int i = 0; i < periods; i++) {
+      nowMs += ms;
+      pausedMs += paused;
+      collections += full;
+      isThrashing |= watchdog.isThrashing(nowMs, pausedMs, collections, oldPercent);
+    }
+    return isThrashing;
+  }
+
+  @Test
+  void tenSecondsOfFullCollectionsWithoutABreakAreThrashing() {
+    assertThat(pass(4, 2_000, 1_950, 6, 99)).isFalse();
+    assertThat(pass(1, 2_000, 300, 1, 40)).isFalse();
+    assertThat(pass(4, 2_000, 1_950, 6, 99)).isFalse();
+    assertThat(pass(1, 2_000, 1_950, 6, 99)).isTrue();
+  }
+
+  @Test
+  void aSuspensionDuringACollectionIsNot() {
+    assertThat(pass(1, 600_000, 599_000, 6, 95)).isFalse();
+    assertThat(pass(20, 2_000, 600, 2, 95)).isFalse();
+  }
+
+  @Test
+  void slowCollectionsThatFreeMemoryAreNot() {
+    assertThat(pass(20, 9_000, 8_900, 1, 50)).isFalse();
+    assertThat(pass(20, 9_000, 8_900, 0, 95)).isFalse();
+  }
+
+  @Tag("small-machines")
+  @ParameterizedTest
+  @ValueSource(strings = {"-XX:+UseSerialGC", "-XX:+UseG1GC"})
+  void aJvmWithAFullHeapExitsAndSaysWhy(String collector, @TempDir Path directory)
+      throws Exception {
+    Path log = directory.resolve("log");
+    Process jvm =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx96m",
+                collector,
+                "-cp",
+                System.getProperty("java.class.path"),
+                FullHeap.class.getName())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      assertThat(jvm.waitFor(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(Files.readString(log)).contains("only collects garbage");
+      assertThat(jvm.exitValue()).isEqualTo(75);
+    } finally {
+      jvm.destroyForcibly();
+    }
+  }
+
+  /// Fills nearly all of its heap, and then keeps replacing the oldest objects.
+  static final class FullHeap {
+    private FullHeap() {}
+
+    public static void main(String[] arguments) {
+      FatalError.catchUncaught();
+      Thread.ofPlatform().daemon().start(() -> GcWatchdog.run(new SystemClock()::monotonicNs));
+      Runtime jvm = Runtime.getRuntime();
+      byte[][] kept = new byte[(int) (jvm.maxMemory() / 256)][];
+      System.gc();
+      long freeBytes = jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory();
+      int count = (int) ((freeBytes - (5 << 20)) / 256);
+      for (int i = 0; ; i = (i + 1) % count) {
+        kept[i] = new byte[240];
+      }
+    }
+  }
+}
