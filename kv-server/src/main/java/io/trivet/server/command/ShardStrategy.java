@@ -4,8 +4,6 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
-import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -43,13 +41,11 @@ public sealed interface ShardStrategy {
   /// Other commands check the keys and then make the changes.
   record Compose(Function<Call, Composition> steps) implements ShardStrategy {}
 
-  /// Like [Plain#BORROW], for a command that also reads keys which the elements of its first key
-  /// lead to. All shards are then reserved whole.
+  /// Like [Plain#BORROW], unless the call also reads keys which the elements of its first key lead
+  /// to. All shards are then reserved whole, and other commands read those keys.
   ///
   /// @param hasPatterns whether a call reads such keys
-  /// @param keys those that a call reads for these elements
-  record BorrowByPatterns(
-      Predicate<Call> hasPatterns, BiFunction<Call, List<Bytes>, List<Bytes>> keys)
+  record BorrowByPatterns(Predicate<Call> hasPatterns, Function<Call, PatternSteps> steps)
       implements ShardStrategy {}
 
   /// Whether a request may use keys that it does not name, in any shard.

@@ -35,6 +35,7 @@ import io.trivet.storage.key.Slot;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +69,7 @@ public final class Sort {
               AclCategory.SET, AclCategory.SORTED_SET, AclCategory.LIST, AclCategory.DANGEROUS)
           .arguments(KEY, BY, LIMIT, GET, ORDER, ALPHA, STORE)
           .clusterLimit(Sort::refusalInCluster)
-          .acrossShards(new ShardStrategy.BorrowByPatterns(Sort::hasPatterns, Sort::keysOf))
+          .acrossShards(acrossShards(call -> call.find(STORE)))
           .unnamedKeys(Sort::refusalWithoutAllKeys)
           .wholeKeyspaceHandler((call, txn) -> execute(call, txn, call.find(STORE)));
 
@@ -85,7 +86,7 @@ public final class Sort {
               AclCategory.SET, AclCategory.SORTED_SET, AclCategory.LIST, AclCategory.DANGEROUS)
           .arguments(KEY, BY, LIMIT, GET, ORDER, ALPHA)
           .clusterLimit(Sort::refusalInCluster)
-          .acrossShards(new ShardStrategy.BorrowByPatterns(Sort::hasPatterns, Sort::keysOf))
+          .acrossShards(acrossShards(_ -> null))
           .unnamedKeys(Sort::refusalWithoutAllKeys)
           .wholeKeyspaceHandler((call, txn) -> execute(call, txn, null));
 
@@ -111,9 +112,10 @@ public final class Sort {
     return patterns(call).findAny().isPresent();
   }
 
-  /// The keys that BY and GET lead to from these elements.
-  private static List<Bytes> keysOf(Call call, List<Bytes> elements) {
-    return patterns(call).flatMap(pattern -> elements.stream().map(pattern::key)).toList();
+  private static ShardStrategy acrossShards(Function<Call, @Nullable Bytes> target) {
+    return new ShardStrategy.BorrowByPatterns(
+        Sort::hasPatterns,
+        call -> new CrossShardSort(sorting(call), call.get(KEY), target.apply(call)).begin());
   }
 
   private static Stream<SortPattern> patterns(Call call) {
@@ -130,20 +132,23 @@ public final class Sort {
     return call.count(GET) == 0 ? null : new CommandError(ErrorText.NO_PERMISSION_TO_SORT, "GET");
   }
 
-  private static Reply execute(Call call, KeyspaceTxn txn, @Nullable Bytes target) {
+  private static Sorting sorting(Call call) {
     Bytes by = call.find(BY);
     List<Bytes> getTexts = call.all(GET);
     Patterns.requireLength(by == null ? 0 : by.length());
     getTexts.forEach(text -> Patterns.requireLength(text.length()));
     List<SortPattern> gets = getTexts.stream().map(SortPattern::of).toList();
-    Sorting sorting =
-        new Sorting(
-            by == null ? null : SortPattern.of(by),
-            call.has(ALPHA),
-            call.get(ORDER) == Order.DESC,
-            call.get(OFFSET, 0),
-            call.get(COUNT, -1),
-            gets);
+    return new Sorting(
+        by == null ? null : SortPattern.of(by),
+        call.has(ALPHA),
+        call.get(ORDER) == Order.DESC,
+        call.get(OFFSET, 0),
+        call.get(COUNT, -1),
+        gets);
+  }
+
+  private static Reply execute(Call call, KeyspaceTxn txn, @Nullable Bytes target) {
+    Sorting sorting = sorting(call);
     Bytes key = call.get(KEY);
     lock(txn, key, target, sorting.leadsToKeys());
     txn.requireResident(key);

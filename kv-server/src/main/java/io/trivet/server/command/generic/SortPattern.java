@@ -1,5 +1,7 @@
 package io.trivet.server.command.generic;
 
+import io.trivet.server.command.Composition;
+import io.trivet.server.resp.Request;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
@@ -63,6 +65,18 @@ final class SortPattern {
     int behind = key.length - star - 1;
     System.arraycopy(key, star + 1, bytes, bytes.length - behind, behind);
     return Bytes.of(bytes);
+  }
+
+  /// Whether it is `#`.
+  boolean isElement() {
+    return isElement;
+  }
+
+  /// The command that reads [#value]; only if [#leadsToKeys].
+  Request read(Bytes element) {
+    return field == null
+        ? Composition.command("get", key(element))
+        : Composition.command("hget", key(element), field);
   }
 
   /// What it leads to from `element`, or null if there is nothing of the right type.

@@ -119,11 +119,11 @@ record Sorting(
     elements.subList(wanted, elements.size()).clear();
   }
 
-  private static SortElement weighed(Bytes element, @Nullable Bytes weight, boolean asText) {
+  static SortElement weighed(Bytes element, @Nullable Bytes weight, boolean asText) {
     return asText ? SortElement.byText(element, weight) : SortElement.byNumber(element, weight);
   }
 
-  private Comparator<SortElement> order(boolean asTexts) {
+  Comparator<SortElement> order(boolean asTexts) {
     Comparator<SortElement> ascending = asTexts ? SortElement.BY_WEIGHT : SortElement.BY_SCORE;
     return isDescending ? ascending.reversed() : ascending;
   }
@@ -196,7 +196,7 @@ record Sorting(
   }
 
   /// The places that are wanted of so many.
-  private IndexRange window(int size) {
+  IndexRange window(int size) {
     int from = (int) Math.clamp(offset, 0L, (long) size);
     int to = count < 0 || count > size - from ? size : from + (int) count;
     return new IndexRange(from, to);

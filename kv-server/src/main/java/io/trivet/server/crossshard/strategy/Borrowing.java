@@ -2,11 +2,7 @@ package io.trivet.server.crossshard.strategy;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
-import io.trivet.server.command.Composition;
-import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.crossshard.protocol.Claim;
-import io.trivet.server.reply.Reply;
-import io.trivet.server.resp.Request;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -59,31 +55,6 @@ final class Borrowing {
                 planner.shardOf(inputs.get(i)), results.get(i).keyInfo().bytes(), Long::sum);
           }
           return exportTo(Collections.max(sizes.entrySet(), Map.Entry.comparingByValue()).getKey());
-        });
-  }
-
-  /// Reads the elements of the first key, to learn which keys its shard must borrow.
-  Plan byPatterns(ShardStrategy.BorrowByPatterns patterns) {
-    UsedKey source = keys.values().iterator().next();
-    Request unsorted =
-        Composition.command("sort_ro", source.key(), Bytes.utf8("BY"), Bytes.utf8("nosort"));
-    List<Plan.Part> parts = new ArrayList<>();
-    parts.add(planner.dryRun(Planner.parse(unsorted, call)));
-    for (int shard : planner.ranges().shards()) {
-      parts.add(Plan.Part.withoutResult(shard, List.of(new Claim.Shard(false)), _ -> {}));
-    }
-    return new Plan.Round(
-        parts,
-        false,
-        results -> {
-          Reply found = results.getFirst().reply();
-          Composition.requireSuccess(found);
-          List<Bytes> elements =
-              Merging.elements(found).stream().map(each -> ((Reply.Bulk) each).value()).toList();
-          for (Bytes key : patterns.keys().apply(call, elements)) {
-            add(new UsedKey(call.databaseIndex(), key, false, true));
-          }
-          return exportTo(planner.shardOf(source));
         });
   }
 

@@ -12,11 +12,13 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /// Chooses how a command runs, from its declared strategy and the shards of its keys.
 ///
@@ -84,7 +86,7 @@ final class Planner {
       case null -> inOneShard(call);
       case ShardStrategy.Plain plain -> plan(plain, call);
       case ShardStrategy.BorrowByPatterns patterns when patterns.hasPatterns().test(call) ->
-          new Borrowing(this, call).byPatterns(patterns);
+          new PatternReads(this, call).plan(patterns);
       case ShardStrategy _ when isInOneShard(call) -> inOneShard(call);
       case ShardStrategy.BorrowByPatterns _ -> new Borrowing(this, call).plan();
       case ShardStrategy.EachStream _ -> new StreamReads(this, call).plan();
@@ -117,6 +119,15 @@ final class Planner {
 
   int shardOf(UsedKey key) {
     return ranges.shardOf(key.key());
+  }
+
+  /// The first key of a shard in [#ranges] that consists of this prefix and a number.
+  Bytes anyKeyOf(int shard, String prefix) {
+    return IntStream.range(0, Integer.MAX_VALUE)
+        .mapToObj(number -> Bytes.utf8(prefix + number))
+        .filter(key -> ranges.shardOf(key) == shard)
+        .findFirst()
+        .orElseThrow();
   }
 
   private boolean isInOneShard(Call call) {

@@ -7,10 +7,8 @@ import io.trivet.server.crossshard.protocol.Execution;
 import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
-import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /// What one script can ask of its attempt (ADR 0098). No callback runs once the attempt is
 /// abandoned.
@@ -66,12 +64,9 @@ public final class ScriptRounds {
   /// A change of the libraries reserves the whole shard. No claim can name them, so a claim on any
   /// key makes the attempt queue behind that change instead of retrying in a loop.
   private Claim anyKeyOfHome() {
-    return IntStream.range(0, 1 << 20)
-        .mapToObj(number -> Bytes.utf8("\0libraries:" + number))
-        .filter(key -> execution.ranges().shardOf(key) == home.number())
-        .<Claim>map(key -> new Claim.Key(0, key, false))
-        .findFirst()
-        .orElse(new Claim.Shard(false));
+    return execution.ranges().shards().contains(home.number())
+        ? new Claim.Key(0, rounds(false).planner().anyKeyOf(home.number(), "\0libraries:"), false)
+        : new Claim.Shard(false);
   }
 
   /// Abandons the attempt and starts the next.

@@ -62,6 +62,8 @@ final class RandomCommands {
       XREADGROUP GROUP g c|d ?COUNT_1 ?BLOCK_100 ?CLAIM_60 ?NOACK STREAMS @x @x >|>|0 >|>|0|$
       SORT @l|@z ?BY_w*|BY_h*->f|BY_nosort ?LIMIT_1_2 ?GET_#|GET_w*|GET_h*->f ALPHA ?STORE_@l
       SORT_RO @l|@z ?BY_w*|BY_h*->f ?GET_w* ?DESC ?ALPHA
+      SORT @l|@z BY_w*|BY_nosort ?LIMIT_0_2|LIMIT_1_-1 GET_# GET_w* ?GET_x ?DESC ?STORE_@l
+      SORT @e ?BY_nosort GET_# GET_h*->f ?DESC ALPHA STORE_@l
       DEBUG DIGEST-VALUE @*+
       DBSIZE
       KEYS *|*l*
