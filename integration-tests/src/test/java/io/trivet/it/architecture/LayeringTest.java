@@ -103,6 +103,7 @@ final class LayeringTest {
           "server.crossshard.transport",
           "server.net",
           "server.process",
+          "server.member",
           "server.node",
           "server",
           "cli");

@@ -8,6 +8,7 @@ import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,7 +31,20 @@ public final class WorkerPool implements AutoCloseable {
   private final ThreadFactory factory;
   private final AtomicInteger awaiting = new AtomicInteger();
 
+  private final @Nullable Serial serial;
+
+  /// One worker without a thread of its own.
+  private record Serial(Executor executor, OwnedTxn txn) {}
+
+  /// One worker on an executor that runs its tasks in order, and none after [#close].
+  public WorkerPool(Executor executor, ThreadFactory factory, OwnedTxn txn) {
+    this.factory = factory;
+    this.serial = new Serial(executor, txn);
+  }
+
+  /// So many workers, each on a thread of its own.
   public WorkerPool(int count, ThreadFactory factory, Supplier<OwnedTxn> transactions) {
+    this.serial = null;
     this.factory = factory;
     for (int i = 0; i < count; i++) {
       OwnedTxn txn = transactions.get();
@@ -43,7 +57,12 @@ public final class WorkerPool implements AutoCloseable {
 
   /// Runs `work` on a worker, with its transaction. It must not throw.
   public void submit(Consumer<OwnedTxn> work) {
-    queue.add(new Work(work));
+    if (serial == null) {
+      queue.add(new Work(work));
+    } else {
+      OwnedTxn txn = serial.txn();
+      serial.executor().execute(() -> run(work, txn));
+    }
   }
 
   /// Runs something that needs no data and may wait for long, on a thread that is no worker.
@@ -58,14 +77,16 @@ public final class WorkerPool implements AutoCloseable {
   /// Has everything done that was submitted before; the stage ends then, on a worker. One call at a
   /// time: workers that meet for different ones would wait for each other for ever.
   public synchronized CompletionStage<?> finishSubmitted() {
-    CyclicBarrier all = new CyclicBarrier(threads.size());
+    int count = serial == null ? threads.size() : 1;
+    CyclicBarrier all = new CyclicBarrier(count);
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     awaiting.incrementAndGet();
-    threads.forEach(_ ->
-        submit(_ -> {
-          meet(all);
-          done.complete(true);
-        }));
+    for (int i = 0; i < count; i++) {
+      submit(_ -> {
+        meet(all);
+        done.complete(true);
+      });
+    }
     return done.thenRun(awaiting::decrementAndGet);
   }
 
@@ -87,6 +108,9 @@ public final class WorkerPool implements AutoCloseable {
   @Override
   public void close() {
     awaiting.incrementAndGet();
+    if (serial != null) {
+      serial.txn().close();
+    }
     threads.forEach(_ -> queue.add(new Work(null)));
     try {
       for (Thread thread : threads) {

@@ -4,7 +4,9 @@ import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.ShardIntent;
+import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.RosterStatus;
+import io.trivet.raft.jraft.JRaftConfigQuorum;
 import io.trivet.server.cluster.host.SplitCopy;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
@@ -18,7 +20,6 @@ import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.member.ImageOutcome;
-import io.trivet.storage.platform.BootId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,9 +28,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,81 +44,70 @@ import org.jspecify.annotations.Nullable;
 /// Threads: started and closed by one.
 public final class GroupNode implements AutoCloseable {
 
-  static final String MEMBER = "group";
+  /// Persistent: never change, never reuse.
+  public static final String MEMBER = "group";
 
-  private static final int DISK_ENDS_WITHIN_S = 5;
-
-  private final GroupThread group;
-  private final ExecutorService disk;
-  private final ExecutorService catchUp;
+  private final GroupExecutors executors;
+  private final AgentScheduler group;
   private final GroupView view;
   private final LinkPort links;
   private final StandbySessions sessions;
   private @Nullable ConfigQuorum quorum;
   private @Nullable DataMember member;
   private @Nullable Availability availability;
+  private boolean isEnding;
+
+  /// Opens the identity and the promises of a copy.
+  @FunctionalInterface
+  interface FilesOpener {
+    MemberFiles open() throws IOException;
+  }
 
   private GroupNode(
-      GroupThread group,
-      ExecutorService disk,
-      ExecutorService catchUp,
-      GroupView view,
-      LinkPort links,
-      StandbySessions sessions) {
-    this.group = group;
-    this.disk = disk;
-    this.catchUp = catchUp;
-    this.view = view;
-    this.links = links;
-    this.sessions = sessions;
+      GroupSettings settings, Vote.Network peers, GroupExecutors executors, NodeSurroundings node) {
+    this.executors = executors;
+    this.group = executors.member().group();
+    this.links = peers.links();
+    this.sessions =
+        node.interceptor()
+            .intercept(
+                StandbySessions.class,
+                new StandbySessions(
+                    link(settings, peers),
+                    otherCopies(settings),
+                    links.transfers(),
+                    node.clock(),
+                    executors.catchUp(),
+                    node.home(),
+                    node.tls()));
+    this.view =
+        new GroupView(
+            settings,
+            node.clients(),
+            node.failoverCall(),
+            node.policyChanged(),
+            node.clock(),
+            node.threads());
   }
 
   /// Takes part in the group.
   ///
-  /// @param directory of the node's data
+  /// @param executors are stopped by [#close]
   /// @param vote is started unless it runs; stays the caller's, who closes it after this
   /// @param data null on a voter, and while a corrupt copy is closed
   /// @throws IOException if a file is damaged or in use
   public static GroupNode start(
       GroupSettings settings,
-      Path directory,
-      QuorumMember vote,
+      GroupDisks disks,
+      Vote vote,
+      GroupExecutors executors,
       NodeSurroundings node,
       @Nullable MemberData data)
       throws IOException {
-    PeerSide peers = vote.peers();
-    GroupThread group =
-        new GroupThread(
-            settings.groupId(), node.threads(), node.clock()::monotonicNs, node.onFailure());
-    ExecutorService disk =
-        Executors.newSingleThreadExecutor(work -> named(node, work, "group-disk"));
-    ExecutorService catchUp = Executors.newCachedThreadPool(node.threads());
-    StandbySessions sessions =
-        new StandbySessions(
-            link(settings, peers),
-            otherCopies(settings),
-            peers.transfers(),
-            node.clock(),
-            catchUp,
-            node.home(),
-            node.tls());
-    GroupNode made =
-        new GroupNode(
-            group,
-            disk,
-            catchUp,
-            new GroupView(
-                settings,
-                node.clients(),
-                node.failoverCall(),
-                node.policyChanged(),
-                node.clock(),
-                node.threads()),
-            peers.links(),
-            sessions);
+    GroupNode made = new GroupNode(settings, vote.network(), executors, node);
     boolean isStarted = false;
     try {
-      made.open(settings, directory, vote, node, data);
+      made.open(settings, disks, vote, node, data);
       isStarted = true;
       return made;
     } finally {
@@ -266,25 +253,31 @@ public final class GroupNode implements AutoCloseable {
     return Objects.requireNonNull(availability, "availability").drain(timeoutMs);
   }
 
-  /// Ends its part. The event loops of the clients must still run.
-  @Override
-  public void close() {
+  /// The first step of [#close], which does not wait; only the first call has an effect.
+  void end() {
+    if (isEnding) {
+      return;
+    }
+    isEnding = true;
     if (availability != null) {
       availability.close();
     }
     if (member != null) {
       member.end();
     }
-    group.close();
+  }
+
+  /// Ends its part. The event loops of the clients must still run.
+  @Override
+  public void close() {
+    end();
     try {
-      disk.shutdown();
-      catchUp.shutdown();
-      boolean isQuiet = disk.awaitTermination(DISK_ENDS_WITHIN_S, TimeUnit.SECONDS);
+      boolean isQuiet = executors.stop();
       if (member != null) {
         member.finish(isQuiet);
       }
       // Who reads the log for a standby does so in memory that is freed next.
-      boolean _ = catchUp.awaitTermination(DISK_ENDS_WITHIN_S, TimeUnit.SECONDS);
+      executors.awaitCatchUp();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -296,22 +289,23 @@ public final class GroupNode implements AutoCloseable {
 
   private void open(
       GroupSettings settings,
-      Path directory,
-      QuorumMember vote,
+      GroupDisks disks,
+      Vote vote,
       NodeSurroundings node,
       @Nullable MemberData data)
       throws IOException {
-    PeerSide peers = vote.peers();
+    Vote.Network peers = vote.network();
     links.open(sessions);
-    Disk own = RealDisk.at(directory); // durably: it is to hold votes
-    if (!Files.exists(directory.resolve(QuorumMember.DIRECTORY))) {
+    Disk own = disks.root(); // durably: it is to hold votes
+    if (!disks.hasVote()) {
       new GroupDataMark(own).clear(); // this may be another group
     }
-    QuorumMember.Running running = vote.join(settings, directory, node.waiting());
-    ConfigQuorum joined = running.shared().view();
+    Vote.Admitted admitted = vote.join(settings, disks.path(), node.waiting());
+    ConfigQuorum joined = admitted.quorum();
+    JRaftConfigQuorum raft = admitted.raft();
     quorum = joined;
-    view.votes(running.quorum()::hasVote);
-    view.quorums(peers.raft().recovery());
+    view.votes(() -> raft == null || raft.hasVote());
+    view.quorums(admitted.recovery());
     if (data == null) {
       view.roles().withoutData();
       new VoterWatch(joined, group, view::observed).start();
@@ -319,66 +313,70 @@ public final class GroupNode implements AutoCloseable {
         new ExclusionWatch(node.copy(), settings, joined, group, node.restart()).start();
       }
     } else {
-      openCopy(settings, directory, peers, node, data, joined);
+      openCopy(settings, disks, peers, node, data, joined);
     }
-    availability =
-        new Availability(
-            settings, running.quorum(), view, member, group, peers.raft().pulse().isKept());
+    if (raft != null) {
+      availability = new Availability(settings, raft, view, member, group, peers.pulse().isKept());
+    }
   }
 
   private void openCopy(
       GroupSettings settings,
-      Path directory,
-      PeerSide peers,
+      GroupDisks disks,
+      Vote.Network peers,
       NodeSurroundings node,
       MemberData data,
       ConfigQuorum joined)
       throws IOException {
     GroupLog log = data.storage().log();
-    Disk known = RealDisk.at(directory.resolve(MEMBER));
-    GroupDataMark groupData = new GroupDataMark(RealDisk.at(directory));
+    Disk known = disks.memberFiles();
+    GroupDataMark groupData = new GroupDataMark(disks.root());
     if (log.lastEpoch() > 0 && MemberFiles.replaceIfDeleted(known, node.random(), groupData)) {
       node.copy().countRepaired();
     }
     if (!MemberFiles.areIn(known)) {
       data.storage().requireWhole(); // it can only found the group
     }
-    UUID bootId = BootId.current();
+    UUID bootId = disks.bootId();
     ImageOutcome image = data.storage().imageOutcome();
-    MemberFiles files =
-        data.storage().keyspace().isVolatile()
-            ? MemberFiles.startVolatile(known, node.random(), log, image, bootId)
-            : MemberFiles.start(known, node.random(), log, image, bootId);
+    FilesOpener opener =
+        () ->
+            data.storage().keyspace().isVolatile()
+                ? MemberFiles.startVolatile(known, node.random(), log, image, bootId)
+                : MemberFiles.start(known, node.random(), log, image, bootId);
+    Interceptor parts = node.interceptor();
+    MemberFiles files = parts.intercept(FilesOpener.class, opener).open();
     files.maintain(groupData);
-    MemberThreads threads =
-        new MemberThreads(group, disk, work -> ApplyThread.start(work, node.threads()));
+    PrimaryWay way = parts.intercept(PrimaryWay.class, way(settings, peers, node));
     member =
-        new DataMember(
-            settings,
-            data,
-            files,
-            joined,
-            peers.raft().pulse(),
-            threads,
-            view,
-            sessions,
-            way(settings, peers, node),
-            node);
+        parts.intercept(
+            DataMember.class,
+            new DataMember(
+                settings,
+                data,
+                files,
+                joined,
+                peers.pulse(),
+                executors.member(),
+                view,
+                sessions,
+                way,
+                node));
   }
 
-  private static LinkSettings link(GroupSettings settings, PeerSide peers) {
+  private static LinkSettings link(GroupSettings settings, Vote.Network peers) {
     LinkSettings usual =
-        peers.raft().pulse().isKept()
+        peers.pulse().isKept()
             ? LinkSettings.ofNodesThatBeat(settings.groupId())
             : LinkSettings.of(settings.groupId());
     return usual.heardWithin(settings.promiseMs()).offering(peers.transport().greetings().own());
   }
 
-  private static PrimaryWay way(GroupSettings settings, PeerSide peers, NodeSurroundings node) {
+  private static PrimaryWay way(GroupSettings settings, Vote.Network peers, NodeSurroundings node) {
     return (copy, listener, blocking) ->
         new PrimaryLink(
             link(settings, peers),
-            peers.transfers(),
+            peers.links().transfers(),
             node.home(),
             peers.transport().dialer(),
             copy,
@@ -386,12 +384,6 @@ public final class GroupNode implements AutoCloseable {
             blocking,
             node.clock(),
             node.random());
-  }
-
-  private static Thread named(NodeSurroundings node, Runnable work, String name) {
-    Thread thread = node.threads().newThread(work);
-    thread.setName(name);
-    return thread;
   }
 
   /// The nodes that may follow this one until a roster says otherwise.

@@ -26,22 +26,4 @@ public record MemberData(
     @Nullable TransactionHost transactions) {
   /// The archived sequence of a member that does not archive its WAL.
   public static final long NO_ARCHIVE = -1;
-
-  /// Of a member whose data is in a directory.
-  public MemberData(
-      Storage storage,
-      CommitWatermark watermark,
-      RoleGate gate,
-      LongSupplier archivedSequence,
-      @Nullable CloneSource clones,
-      @Nullable TransactionHost transactions) {
-    this(
-        storage,
-        watermark,
-        gate,
-        new StoredImages(storage),
-        archivedSequence,
-        clones,
-        transactions);
-  }
 }

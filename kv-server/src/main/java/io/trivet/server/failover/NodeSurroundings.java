@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param restart has the member begin anew on what is on the disk then, without waiting for it
 /// @param waiting told before the start waits for other nodes
 /// @param onFailure told of what must end the process
+/// @param interceptor sees the parts as they are assembled
 public record NodeSurroundings(
     @Nullable PeerTls tls,
     EventLoop home,
@@ -41,4 +42,5 @@ public record NodeSurroundings(
     CopyHealth copy,
     Runnable restart,
     Waiting waiting,
-    Consumer<Throwable> onFailure) {}
+    Consumer<Throwable> onFailure,
+    Interceptor interceptor) {}

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// or dropped (E12).
 ///
 /// Threads: one at a time; [#contact] on any.
-public final class QuorumMember implements AutoCloseable {
+public final class QuorumMember implements Vote, AutoCloseable {
   /// Persistent: never change, never reuse.
   public static final String DIRECTORY = "raft";
 
@@ -35,7 +35,7 @@ public final class QuorumMember implements AutoCloseable {
   private volatile @Nullable Running running;
 
   /// The vote once it has started.
-  record Running(JRaftConfigQuorum quorum, SharedQuorum shared) {}
+  private record Running(JRaftConfigQuorum quorum, SharedQuorum shared) {}
 
   /// Starts nothing yet.
   ///
@@ -59,23 +59,22 @@ public final class QuorumMember implements AutoCloseable {
     return peers;
   }
 
-  /// Starts the vote if it has run before, which needs no other node.
-  ///
-  /// @param directory of the member
-  /// @throws IOException if its directory is another member's, or in use
+  @Override
+  public Network network() {
+    return new Network(peers.transport(), peers.links(), peers.raft().pulse());
+  }
+
+  @Override
   public void resume(GroupSettings settings, Path directory) throws IOException {
     if (running == null && !FreshMember.asksOthers(directory.resolve(DIRECTORY))) {
       running = start(settings, directory.resolve(DIRECTORY));
     }
   }
 
-  /// Starts the vote unless it runs, and returns when the group has admitted it. A founder without
-  /// a directory first waits until the others have told it whether it may have voted before.
-  ///
-  /// @param directory of the member
-  /// @param waiting told before each wait for other nodes
-  /// @throws IOException if its directory is another member's or in use, or on an interrupt
-  Running join(GroupSettings settings, Path directory, Waiting waiting) throws IOException {
+  /// {@inheritDoc} A founder without a directory first waits until the others have told it whether
+  /// it may have voted before.
+  @Override
+  public Admitted join(GroupSettings settings, Path directory, Waiting waiting) throws IOException {
     Running present = running;
     if (present == null) {
       if (FreshMember.asksOthers(directory.resolve(DIRECTORY))) {
@@ -89,7 +88,7 @@ public final class QuorumMember implements AutoCloseable {
         waiting.begins();
       }
       present.quorum().awaitAdmission();
-      return present;
+      return new Admitted(present.shared().view(), peers.raft().recovery(), present.quorum());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted before the group admitted this node");

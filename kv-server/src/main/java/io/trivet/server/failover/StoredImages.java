@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.random.RandomGenerator;
 
 /// The images of a member whose data is in a directory.
-record StoredImages(Storage storage) implements ImageStore {
+public record StoredImages(Storage storage) implements ImageStore {
   @Override
   public PinnedImage make(RandomGenerator random, long maxPinnedBytes) throws IOException {
     if (storage.diskReserve().isTouched()) { // it would be void at once

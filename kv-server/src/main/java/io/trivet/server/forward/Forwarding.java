@@ -28,17 +28,8 @@ public final class Forwarding {
   /// @param transport of the connections between nodes; its kind is that of the event loops
   /// @param cluster as the member sees it that listens on the node's own port
   /// @param patienceMs how long a command may look for somebody who executes it
-  public Forwarding(
-      PeerTransport transport,
-      ClusterAccess cluster,
-      CommandTable commands,
-      IntSupplier patienceMs,
-      Clock clock) {
-    this(transport, cluster, commands, patienceMs, clock, ByteBufAllocator.DEFAULT);
-  }
-
   /// @param allocator of what is under way
-  Forwarding(
+  public Forwarding(
       PeerTransport transport,
       ClusterAccess cluster,
       CommandTable commands,

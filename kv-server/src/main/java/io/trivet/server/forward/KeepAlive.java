@@ -103,7 +103,7 @@ public final class KeepAlive {
               NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL),
               apart,
               NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT));
-      default -> throw new IllegalStateException("unknown socket " + channel);
+      default -> {} // a simulated socket has no such options
     }
   }
 

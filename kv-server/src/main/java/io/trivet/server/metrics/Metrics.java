@@ -61,11 +61,14 @@ public final class Metrics implements AutoCloseable {
 
   private final Set<MetricSpec> bound;
 
+  private final boolean isRead;
+
   /// A registry with the metrics of the JVM and of the process, and no others yet.
   public Metrics() {
     registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     families = new SharedFamilies();
     shard = "";
+    isRead = true;
     reads = new ReentrantReadWriteLock();
     bound = ConcurrentHashMap.newKeySet();
     JvmGcMetrics collections = new JvmGcMetrics();
@@ -82,7 +85,8 @@ public final class Metrics implements AutoCloseable {
     collections.bindTo(registry);
   }
 
-  private Metrics(Metrics node, String shard) {
+  private Metrics(Metrics node, String shard, boolean isRead) {
+    this.isRead = isRead;
     this.registry = node.registry;
     this.families = node.families;
     this.shard = shard;
@@ -94,12 +98,17 @@ public final class Metrics implements AutoCloseable {
   ///
   /// @param shardNumber as the label shows it; empty if the node can have but one member
   public Metrics ofMember(String shardNumber) {
-    return new Metrics(this, shardNumber);
+    return new Metrics(this, shardNumber, isRead);
   }
 
   /// More metrics with the same labels, to be closed on their own and before these.
   public Metrics part() {
-    return new Metrics(this, shard);
+    return new Metrics(this, shard, isRead);
+  }
+
+  /// Metrics that nobody will read: binding them has no effect.
+  public Metrics unread() {
+    return new Metrics(this, shard, false);
   }
 
   /// Binds a gauge or a counter without a label.
@@ -181,6 +190,9 @@ public final class Metrics implements AutoCloseable {
   }
 
   private void register(MetricSpec spec, Tags own, DoubleSupplier number) {
+    if (!isRead) {
+      return;
+    }
     suppliers.add(number);
     bound.add(spec);
     Tags tags = shard.isEmpty() ? own : own.and(SHARD, shard);
@@ -202,6 +214,9 @@ public final class Metrics implements AutoCloseable {
   }
 
   private void show(MultiCollector collector, MetricSpec... specs) {
+    if (!isRead) {
+      return;
+    }
     families.add(collector);
     parts.add(() -> families.remove(collector));
     bound.addAll(List.of(specs));

@@ -45,9 +45,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -90,6 +88,7 @@ public final class Listener implements AutoCloseable {
   private final ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private volatile @Nullable Path socketFile;
   private volatile boolean isClosed;
+  private volatile @Nullable CompletableFuture<?> drained;
 
   /// Not null if this is the node port.
   private volatile @Nullable NodePortMembers members;
@@ -364,13 +363,24 @@ public final class Listener implements AutoCloseable {
   /// clients of the node port if that is another listener.
   @Override
   public void close() {
-    closing.complete(true);
-    CompletableFuture<?> detached = detach();
-    removeSocketFile();
-    channels.forEach(channel -> channel.close().awaitUninterruptibly());
-    endServices();
+    drain().join();
     clients.close().awaitUninterruptibly(CLOSE_MS);
-    detached.join();
+  }
+
+  /// The first step of [#close], which does not wait for clients: stops listening and executing.
+  ///
+  /// @return completes when the clients have their last replies, or have had their time
+  public CompletableFuture<?> drain() {
+    CompletableFuture<?> begun = drained;
+    if (begun == null) {
+      closing.complete(true);
+      CompletableFuture<?> detached = detach();
+      removeSocketFile();
+      channels.forEach(channel -> channel.close().awaitUninterruptibly());
+      begun = CompletableFuture.allOf(detached, endServices());
+      drained = begun;
+    }
+    return begun;
   }
 
   private synchronized CompletableFuture<?> detach() {
@@ -398,16 +408,25 @@ public final class Listener implements AutoCloseable {
 
   /// Lets the answers to what was executed leave, and tells other nodes what was not, so that they
   /// ask elsewhere.
-  private void endServices() {
-    try {
-      closeClients(true).toCompletableFuture().get(LAST_ANSWERS_MS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (TimeoutException e) {
-      LOG.warn("closing clients with replies still pending");
-    } catch (ExecutionException e) {
-      LOG.warn("closing clients without a final reply", e);
+  private CompletableFuture<?> endServices() {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    Runnable giveUp =
+        () -> {
+          if (done.complete(false)) {
+            LOG.warn("closing clients with replies still pending");
+          }
+        };
+    var _ =
+        closeClients(true)
+            .whenComplete((_, failure) -> {
+              if (done.complete(true) && failure != null) {
+                LOG.warn("closing clients without a final reply", failure);
+              }
+            });
+    if (!done.isDone()) {
+      var _ = eventLoops.next().schedule(giveUp, LAST_ANSWERS_MS, TimeUnit.MILLISECONDS);
     }
+    return done;
   }
 
   /// Returns when no event loop uses what its dispatcher was given; after [#close].

@@ -6,7 +6,7 @@ import io.trivet.server.session.LocalShards;
 import io.trivet.server.thread.RootTask;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +24,7 @@ final class MemberLoops {
   private final CommandLoop own;
   private final LocalShards shards;
   private final Map<Integer, CommandLoop> loops = new HashMap<>();
-  private final Set<MemberBinding> connections = new HashSet<>();
+  private final Set<MemberBinding> connections = new LinkedHashSet<>();
 
   /// @param own the loop of the member that owns the port
   MemberLoops(LocalMember member, CommandLoop own) {

@@ -7,6 +7,8 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.failover.GroupNode;
+import io.trivet.server.member.DataFiles;
+import io.trivet.server.member.Settings;
 import io.trivet.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;

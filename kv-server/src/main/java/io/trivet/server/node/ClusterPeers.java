@@ -12,6 +12,8 @@ import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.failover.PeerSide;
+import io.trivet.server.member.Node;
+import io.trivet.server.member.Settings;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.view.NodeLinkFacts;
 import java.io.IOException;

@@ -12,6 +12,8 @@ import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.failover.GroupNode;
 import io.trivet.server.failover.QuorumMember;
+import io.trivet.server.member.DataFiles;
+import io.trivet.server.member.Settings;
 import io.trivet.server.tls.SocketTls;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.RealDisk;

@@ -20,6 +20,7 @@ import io.trivet.server.config.KeyspaceOptions;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.SharedOptions;
 import io.trivet.server.config.TlsOptions;
+import io.trivet.server.member.Settings;
 import io.trivet.server.view.ConversionControl;
 import java.io.IOException;
 import java.net.InetSocketAddress;

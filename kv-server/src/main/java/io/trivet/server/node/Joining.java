@@ -21,6 +21,9 @@ import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.config.SharedOptions;
+import io.trivet.server.member.Node;
+import io.trivet.server.member.NodeFacts;
+import io.trivet.server.member.Settings;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.tls.SocketTls;
 import java.io.IOException;
@@ -67,7 +70,7 @@ final class Joining implements AutoCloseable {
   private final NodeAddresses addresses;
   private final NodeMap maps;
   private final Seeds seeds;
-  private final String token = NodeFacts.newRunId();
+  private final String token = NodeFacts.newRunId(new SecureRandom());
   private final ScheduledExecutorService asking =
       Executors.newSingleThreadScheduledExecutor(Server.THREADS.daemons("join"));
 

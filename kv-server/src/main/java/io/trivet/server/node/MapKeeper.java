@@ -8,6 +8,7 @@ import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.failover.PeerSide;
+import io.trivet.server.member.HostedMember;
 import io.trivet.server.process.FatalError;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,44 +1,123 @@
 package io.trivet.server.node;
 
-import io.trivet.server.failover.CopyHealth;
+import io.trivet.server.config.Config;
+import io.trivet.server.config.DurabilityOptions;
+import io.trivet.server.execute.ColdLoadQueue;
+import io.trivet.server.failover.CloneSource;
 import io.trivet.server.failover.GroupNode;
+import io.trivet.server.failover.ImageStore;
+import io.trivet.server.failover.QuorumMember;
+import io.trivet.server.failover.StoredClones;
+import io.trivet.server.failover.StoredImages;
+import io.trivet.server.member.CopyUpkeep;
+import io.trivet.server.member.MemberDisks;
+import io.trivet.storage.disk.DirectoryLockedException;
+import io.trivet.storage.disk.Disk;
+import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.member.CorruptCopy;
+import io.trivet.storage.member.Storage;
+import io.trivet.storage.member.StorageListener;
+import io.trivet.storage.member.StorageOptions;
+import io.trivet.storage.member.VolatileStorage;
+import io.trivet.storage.platform.BootId;
+import io.trivet.storage.time.Clock;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The directory of a member with data, as its start finds it.
-///
-/// @param isInGroup false for a single node
-record MemberDirectory(Path path, boolean isInGroup, Opener opener)
-    implements CopyHealth.Data<StoredData> {
-
+/// The directory of a member on the file system.
+record MemberDirectory(Config config, Clock clock, ThreadFactory threads) implements MemberDisks {
   private static final Logger LOG = LoggerFactory.getLogger(MemberDirectory.class);
 
-  /// Recovers the data in the directory.
-  @FunctionalInterface
-  interface Opener {
-    StoredData open() throws IOException;
+  @Override
+  public Path path() {
+    return config.get(DurabilityOptions.DIR);
   }
 
   @Override
-  public StoredData open() throws IOException {
-    return opener.open();
+  public Disk root() throws IOException {
+    return RealDisk.at(path());
   }
 
   @Override
-  public boolean isReplaceable() throws IOException {
-    return isInGroup && GroupNode.hasCopyOfGroup(path);
+  public Disk memberFiles() throws IOException {
+    return RealDisk.at(path().resolve(GroupNode.MEMBER));
+  }
+
+  @Override
+  public boolean hasVote() {
+    return Files.exists(path().resolve(QuorumMember.DIRECTORY));
+  }
+
+  @Override
+  public UUID bootId() {
+    return BootId.current();
+  }
+
+  @Override
+  public Storage recover(StorageOptions options, StorageListener listener) throws IOException {
+    RedisFiles.check(config);
+    try {
+      return DurabilityOptions.isVolatile(config)
+          ? VolatileStorage.open(path(), options, clock, new SplittableRandom(), listener)
+          : Storage.open(path(), options, clock, new SplittableRandom(), listener);
+    } catch (DirectoryLockedException e) {
+      throw new IOException("dir: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public boolean isCopyOfGroup() throws IOException {
+    return GroupNode.hasCopyOfGroup(path());
   }
 
   @Override
   public void setAside() throws IOException {
-    GroupNode.forgetCopy(path, new SecureRandom());
-    CorruptCopy.setAside(path);
+    GroupNode.forgetCopy(path(), new SecureRandom());
+    CorruptCopy.setAside(path());
     LOG.warn(
         "corrupt copy is set aside; a full resync from the primary follows dir={}",
-        path.resolve(CorruptCopy.NAME));
+        path().resolve(CorruptCopy.NAME));
+  }
+
+  @Override
+  public void start(Storage storage, LongSupplier committedSequence, BooleanSupplier mayWrite)
+      throws IOException {
+    storage.start(committedSequence, mayWrite, threads);
+  }
+
+  @Override
+  public void start(CopyUpkeep upkeep) {
+    upkeep.start(threads);
+  }
+
+  @Override
+  public ColdLoadQueue.Reader coldReader(Storage storage) {
+    return (keys, completion) -> storage.coldReader().load(keys, completion::done);
+  }
+
+  @Override
+  public ImageStore images(Storage storage) {
+    return new StoredImages(storage);
+  }
+
+  @Override
+  public CloneSource clones(int shard, Storage storage, LongSupplier committedSequence) {
+    return new StoredClones(
+        shard,
+        storage,
+        committedSequence,
+        child -> ShardDirectories.beside(path(), child),
+        clock,
+        new SecureRandom(),
+        threads);
   }
 }

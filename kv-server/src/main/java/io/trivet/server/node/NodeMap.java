@@ -18,6 +18,8 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.config.SharedOptions;
+import io.trivet.server.member.Node;
+import io.trivet.server.member.Settings;
 import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.process.FatalError;
 import io.trivet.server.thread.RootTask;

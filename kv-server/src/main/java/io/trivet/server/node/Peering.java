@@ -17,6 +17,8 @@ import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.failover.PeerSide;
+import io.trivet.server.member.GroupMetrics;
+import io.trivet.server.member.Node;
 import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.tls.GroupTls;
 import io.trivet.server.tls.TrustedNodes;

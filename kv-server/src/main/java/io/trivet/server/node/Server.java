@@ -17,6 +17,16 @@ import io.trivet.server.config.ProcessOptions;
 import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.crossshard.host.RunningShards;
 import io.trivet.server.execute.NativeCommands;
+import io.trivet.server.member.ClientPorts;
+import io.trivet.server.member.DataPath;
+import io.trivet.server.member.HostedMember;
+import io.trivet.server.member.LiveSettings;
+import io.trivet.server.member.MemberPlan;
+import io.trivet.server.member.Node;
+import io.trivet.server.member.NodeMetrics;
+import io.trivet.server.member.ServingPart;
+import io.trivet.server.member.Settings;
+import io.trivet.server.member.Shares;
 import io.trivet.server.metrics.Health;
 import io.trivet.server.metrics.HttpEndpoint;
 import io.trivet.server.metrics.MetricSpecs;
@@ -158,6 +168,7 @@ public final class Server {
     Node node =
         new Node(
             clock,
+            new SystemRuntime(THREADS, clock),
             commands,
             access,
             metrics,
@@ -170,6 +181,7 @@ public final class Server {
             new RunningShards(),
             null,
             new Shares(config),
+            member -> new Conversions(member, access),
             new Stops(),
             cause -> startThread("shutdown", () -> fail(cause)));
     if (config.get(ClusterOptions.CLUSTER_ENABLED)) {

@@ -10,6 +10,7 @@ import io.trivet.server.cluster.host.StoredMember.Data;
 import io.trivet.server.failover.ClonedCopy;
 import io.trivet.server.failover.GroupNode;
 import io.trivet.server.failover.QuorumMember;
+import io.trivet.server.member.DataFiles;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.frame.MetadataFile;

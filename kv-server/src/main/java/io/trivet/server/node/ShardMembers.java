@@ -16,6 +16,12 @@ import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.failover.GroupThread;
+import io.trivet.server.member.HostedMember;
+import io.trivet.server.member.MaxClientsShare;
+import io.trivet.server.member.MemberPlan;
+import io.trivet.server.member.Node;
+import io.trivet.server.member.NodePort;
+import io.trivet.server.member.Services;
 import io.trivet.server.metrics.Health;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.net.Listener;
@@ -135,14 +141,13 @@ final class ShardMembers implements MemberRunner {
             (listener, member, _) -> node.ports().openForShard(listener, member),
             () -> {},
             () -> {});
-    Metrics unread = new Metrics();
+    Metrics unread = node.metrics().unread();
     String name = "the former port of shard " + freed.shard();
     var redirect = new SupervisedMember(name, node.with(unread), plan, null, _ -> {}, () -> {});
     redirects.add(redirect);
     redirect.start();
     return done ->
         redirect.stop(() -> {
-          unread.close();
           redirects.remove(redirect);
           done.run();
         });

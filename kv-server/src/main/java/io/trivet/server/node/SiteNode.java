@@ -9,6 +9,7 @@ import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.ObservabilityOptions;
 import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.config.TlsOptions;
+import io.trivet.server.member.Settings;
 import io.trivet.server.tls.SocketTls;
 import io.trivet.server.web.OwnNode;
 import io.trivet.storage.value.Bytes;

@@ -2,6 +2,9 @@ package io.trivet.server.node;
 
 import io.trivet.raft.ConfigQuorum;
 import io.trivet.server.failover.PeerSide;
+import io.trivet.server.member.HostedMember;
+import io.trivet.server.member.MemberPlan;
+import io.trivet.server.member.Node;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

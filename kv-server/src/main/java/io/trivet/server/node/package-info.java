@@ -2,8 +2,8 @@
 /// parts and from storage.
 ///
 /// It knows all parts, and nothing of how the process was called. Main types: [Server] (its start
-/// and stop), [Services] (what commands see), [NodeData] (what it serves from). Threads: one starts
-/// a node and one stops it; the parts say for themselves.
+/// and stop) and [ClusterNode] (its part in a cluster). Threads: one starts a node and one stops
+/// it; the parts say for themselves.
 @NullMarked
 package io.trivet.server.node;
 

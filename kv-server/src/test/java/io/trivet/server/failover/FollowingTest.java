@@ -176,7 +176,13 @@ final class FollowingTest {
   private static MemberData data(Storage storage) {
     RoleGate gate = new RoleGate(() -> 0, () -> false);
     return new MemberData(
-        storage, new CommitWatermark(0, gate), gate, () -> MemberData.NO_ARCHIVE, null, null);
+        storage,
+        new CommitWatermark(0, gate),
+        gate,
+        new StoredImages(storage),
+        () -> MemberData.NO_ARCHIVE,
+        null,
+        null);
   }
 
   private Following following(Storage storage) throws IOException {

@@ -679,7 +679,8 @@ final class SimServer implements StorageListener, AgentScheduler {
         copy.health,
         this::restart,
         () -> {},
-        this::failed);
+        this::failed,
+        Interceptor.NONE);
   }
 
   private void restart() {

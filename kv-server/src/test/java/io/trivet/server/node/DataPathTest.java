@@ -7,6 +7,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.MapNode;
 import io.trivet.server.cluster.Maps;
+import io.trivet.server.member.DataPath;
 import io.trivet.server.process.Probe;
 import io.trivet.server.redis.RedisTalk;
 import io.trivet.storage.disk.SimDisk;

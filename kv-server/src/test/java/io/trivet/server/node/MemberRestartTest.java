@@ -2,6 +2,7 @@ package io.trivet.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.member.HostedMember;
 import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -30,6 +30,7 @@ import io.trivet.server.execute.ExecutionServices;
 import io.trivet.server.execute.LogRoom;
 import io.trivet.server.execute.MemoryRoom;
 import io.trivet.server.execute.WorkerPool;
+import io.trivet.server.member.KeyListeners;
 import io.trivet.server.metrics.ErrorMetrics;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.metrics.StatisticsReset;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.EventLoopGroup;
 import io.trivet.server.config.Transport;
 import io.trivet.server.execute.WorkerPool;
+import io.trivet.server.member.ServedClients;
 import io.trivet.server.net.IoTransport;
 import io.trivet.server.net.Listener;
 import io.trivet.server.pubsub.PrimaryAnnouncement;

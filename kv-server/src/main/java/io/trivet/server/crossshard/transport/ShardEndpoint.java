@@ -10,7 +10,7 @@ import io.trivet.server.crossshard.protocol.Transport;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.view.ShardFacts;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,7 +41,7 @@ final class ShardEndpoint implements Transport {
   private final PeerTransport peers;
   private final EventLoop loop;
   private final Map<Integer, ShardConnection> outgoing = new HashMap<>();
-  private final Set<ShardConnection> incoming = new HashSet<>();
+  private final Set<ShardConnection> incoming = new LinkedHashSet<>();
   private boolean isClosed;
 
   ShardEndpoint(

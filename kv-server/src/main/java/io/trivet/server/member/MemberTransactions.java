@@ -1,0 +1,59 @@
+package io.trivet.server.member;
+
+import io.netty.channel.EventLoop;
+import io.trivet.raft.SlotRange;
+import io.trivet.server.commit.ReplyGate;
+import io.trivet.server.config.ClusterOptions;
+import io.trivet.server.config.Config;
+import io.trivet.server.crossshard.branch.KeyspaceBranches;
+import io.trivet.server.crossshard.host.FrameRunner;
+import io.trivet.server.crossshard.host.RunningShard;
+import io.trivet.server.crossshard.host.TransactionHost;
+import io.trivet.server.crossshard.protocol.ShardBranches;
+import io.trivet.server.failover.Interceptor;
+import io.trivet.server.net.Listener;
+import io.trivet.server.view.ClusterAccess;
+import io.trivet.storage.log.LogFailedException;
+import java.util.Objects;
+
+/// Connects a copy of a shard to the transactions across shards (ADR 0096).
+record MemberTransactions(Node node, Listener listener, Services services, StoredData data) {
+
+  /// Chooses the event loop that runs the member's commit protocol.
+  TransactionHost host(ClusterAccess cluster, Config config) {
+    EventLoop loop = node.loops().next();
+    Interceptor parts = node.runtime().interceptor();
+    return new TransactionHost(
+        cluster.shard(),
+        () -> slotsInMap(cluster),
+        node.runningShards(),
+        loop,
+        data.storage(),
+        new ReplyGate(loop, data.watermark()),
+        parts.intercept(FrameRunner.class, listener.dispatcherOf(loop).frames()),
+        shard -> parts.intercept(ShardBranches.class, branches(shard)),
+        () -> config.get(ClusterOptions.FORWARD_TIMEOUT_MS),
+        node.clock(),
+        node.runtime().random());
+  }
+
+  private static SlotRange slotsInMap(ClusterAccess cluster) {
+    return Objects.requireNonNull(cluster.facts().shard(cluster.shard())).range();
+  }
+
+  private ShardBranches branches(RunningShard shard) {
+    KeyspaceBranches.Site site =
+        new KeyspaceBranches.Site(shard.shard(), shard.slots(), shard.loop(), this::endBatch);
+    return listener
+        .dispatcherOf(shard.loop())
+        .branches(services.access(), site, node.shares().drafts());
+  }
+
+  private void endBatch() {
+    try {
+      data.endBatch();
+    } catch (LogFailedException _) {
+      // The log has reported it, and the process exits (I19).
+    }
+  }
+}

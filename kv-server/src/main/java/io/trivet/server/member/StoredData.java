@@ -1,0 +1,226 @@
+package io.trivet.server.member;
+
+import io.trivet.raft.PeerVersions;
+import io.trivet.server.commit.CommitWatermark;
+import io.trivet.server.commit.LocalCommit;
+import io.trivet.server.commit.ReleasePermit;
+import io.trivet.server.config.Config;
+import io.trivet.server.config.GroupOptions;
+import io.trivet.server.execute.ColdLoadQueue;
+import io.trivet.server.execute.ColdLoader;
+import io.trivet.server.execute.LogRoom;
+import io.trivet.server.execute.MemoryRoom;
+import io.trivet.server.execute.WorkerPool;
+import io.trivet.server.metrics.Metrics;
+import io.trivet.server.view.DebugControl;
+import io.trivet.server.view.StorageFacts;
+import io.trivet.storage.log.LogFailedException;
+import io.trivet.storage.log.LogListener;
+import io.trivet.storage.member.Storage;
+import io.trivet.storage.time.Clock;
+import io.trivet.storage.txn.OwnedTxn;
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The data of a node that keeps some.
+///
+/// Life: [#open] recovers; [#beginAlone], or the node's group, says what is committed; [#start]
+/// starts its threads.
+final class StoredData implements NodeData {
+
+  private static final long LAST_CHECKPOINT_MS = 30_000;
+
+  private final Clock clock;
+  private final Shares shares;
+  private final MemberDisks disks;
+  private final Shares.Share opened;
+  private final Storage storage;
+  private final CommitWatermark watermark;
+  private final NodeListener listener;
+  private final NodeSnapshots snapshots;
+  private final NodeSaves saves;
+  private final NodeStorage figures;
+  private final NodeSwitches switches = new NodeSwitches();
+  private final WorkerPool workers;
+  private @Nullable CopyUpkeep upkeep;
+  private Shares.@Nullable Copy resizing;
+
+  private StoredData(
+      Node node,
+      MemberDisks disks,
+      Shares.Share opened,
+      Storage storage,
+      CommitWatermark watermark,
+      NodeListener listener,
+      WorkerPool workers) {
+    this.clock = node.clock();
+    this.shares = node.shares();
+    this.disks = disks;
+    this.opened = opened;
+    this.storage = storage;
+    this.watermark = watermark;
+    this.listener = listener;
+    this.workers = workers;
+    this.snapshots =
+        new NodeSnapshots(storage, watermark::committedSequence, clock, node.runtime().threads());
+    this.saves = new NodeSaves(storage, clock, shares.checkpoints(), snapshots);
+    this.figures = new NodeStorage(storage, watermark);
+    listener.tell(saves);
+  }
+
+  /// Recovers what is on disk. Nothing of it counts as committed yet but its checkpoint.
+  ///
+  /// @throws IOException if the data is in use, damaged, or of a newer version; the message says
+  ///   what to do
+  static StoredData open(
+      Node node, Config config, MemberDisks disks, NodeListener listener, ReleasePermit permit)
+      throws IOException {
+    Shares shares = node.shares();
+    Shares.Share share = shares.share();
+    Storage opened = disks.recover(Settings.storage(config, share, shares.memory()), listener);
+    StartLog.tell(config, opened.startReport());
+    WorkerPool workers =
+        node.runtime()
+            .workers(ThreadCounts.ofMachine(share.copies()).workers(), opened::transaction);
+    CommitWatermark watermark = new CommitWatermark(opened.startReport().redoSequence(), permit);
+    return new StoredData(node, disks, share, opened, watermark, listener, workers);
+  }
+
+  /// Serves without a group: all that was recovered is committed, and from now on what this node's
+  /// own log holds.
+  void beginAlone(Config config) throws IOException {
+    int peerVersion = GroupOptions.peerVersions(config).newest();
+    storage.keyspace().hasOlderPeers(peerVersion < PeerVersions.WITH_RECOVERY);
+    storage.keyspace().allowsFormat4(peerVersion >= PeerVersions.WITH_LARGE_REQUESTS);
+    storage.beginEpoch(storage.nextEpoch());
+    watermark.advance(storage.log().writtenSequence());
+    progress(new LocalCommit(watermark, () -> Settings.syncPolicy(config)));
+  }
+
+  /// Has somebody told of the log's progress from now on.
+  void progress(LogListener told) {
+    listener.begin(storage, told);
+  }
+
+  /// Starts the threads of storage.
+  ///
+  /// @param mayWrite whether this node may expire keys now, being primary
+  void start(BooleanSupplier mayWrite, LiveSettings settings) throws IOException {
+    disks.start(
+        storage, watermark::committedSequence, () -> mayWrite.getAsBoolean() && switches.expires());
+    settings.apply(storage, shares);
+    resizing = share -> settings.resize(storage, share);
+    shares.add(resizing, opened);
+    shares.checkpoints().add(saves);
+  }
+
+  /// Starts the scrub, after [#start]; it ends with [#close].
+  void scrub(CopyUpkeep begun) {
+    upkeep = begun;
+    disks.start(begun);
+  }
+
+  Storage storage() {
+    return storage;
+  }
+
+  @Override
+  public WorkerPool workers() {
+    return workers;
+  }
+
+  @Override
+  public CommitWatermark watermark() {
+    return watermark;
+  }
+
+  @Override
+  public OwnedTxn transaction() {
+    return storage.transaction();
+  }
+
+  @Override
+  public ColdLoader coldLoader() {
+    return new ColdLoadQueue(disks.coldReader(storage));
+  }
+
+  @Override
+  public LogRoom logRoom() {
+    return listener.logRoom();
+  }
+
+  @Override
+  public MemoryRoom memoryRoom() {
+    return new MemoryRoom() {
+      @Override
+      public boolean isFor(long bytes, boolean isCollection) {
+        return storage.evictor().hasRoom(bytes, isCollection);
+      }
+
+      @Override
+      public void await(long bytes, boolean isCollection, ColdLoader.Completion completion) {
+        storage.awaitMemory(bytes, isCollection, completion::done);
+      }
+    };
+  }
+
+  @Override
+  public long appendedSequence() {
+    return storage.log().appendedSequence();
+  }
+
+  @Override
+  public void endBatch() throws LogFailedException {
+    storage.log().endBatch();
+  }
+
+  @Override
+  public StorageFacts figures() {
+    return figures;
+  }
+
+  @Override
+  public void resetCounters() {
+    figures.resetCounters();
+  }
+
+  @Override
+  public NodeSaves saves() {
+    return saves;
+  }
+
+  @Override
+  public DebugControl debugging() {
+    return new NodeDebug(storage, workers, clock, switches);
+  }
+
+  @Override
+  public void bind(Metrics metrics, Config config) {
+    StorageMetrics.bind(metrics, config, opened, storage, watermark, logRoom(), saves);
+  }
+
+  @Override
+  public String failure() {
+    LogFailedException failure = storage.log().failure();
+    return failure == null ? "" : String.valueOf(failure.getMessage());
+  }
+
+  @Override
+  public void close(boolean withCheckpoint) throws IOException {
+    shares.checkpoints().remove(saves);
+    if (resizing != null) {
+      shares.remove(resizing);
+    }
+    if (upkeep != null) {
+      upkeep.close();
+    }
+    snapshots.close();
+    workers.close();
+    if (withCheckpoint) {
+      storage.close(LAST_CHECKPOINT_MS);
+    } else {
+      storage.close();
+    }
+  }
+}
