@@ -6,10 +6,12 @@ import io.trivet.server.command.Permissions;
 import io.trivet.server.execute.Abort;
 import io.trivet.server.execute.BlockedClients;
 import io.trivet.server.execute.Client;
+import io.trivet.server.execute.ColdLoader;
 import io.trivet.server.execute.ColdReads;
 import io.trivet.server.execute.ErrorReplies;
 import io.trivet.server.execute.ExecutionServices;
 import io.trivet.server.execute.RequestState;
+import io.trivet.server.execute.RetryPolicy;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -36,6 +38,16 @@ final class BlockedRetries {
   /// In place of a timeout: the call has been waiting already.
   private static final long RETRY = -2;
 
+  /// What a call has loaded and waited for since it was woken.
+  private static final class Progress {
+    private final ColdReads reads;
+    private RetryPolicy policy = RetryPolicy.INITIAL;
+
+    Progress(Residence residence) {
+      this.reads = new ColdReads(residence);
+    }
+  }
+
   private final ExecutionServices services;
   private final OwnedTxn txn;
   private final BatchClock time;
@@ -61,17 +73,16 @@ final class BlockedRetries {
 
   /// Attempts a call anew that was waiting and may be ready; the wait has been ended for that.
   void retry(Client client, BlockedCall waiting) {
-    retry(client, waiting, new ColdReads(residence));
+    retry(client, waiting, new Progress(residence));
   }
 
-  /// @param reads what has been read from disk for this attempt
-  private void retry(Client client, BlockedCall waiting, ColdReads reads) {
+  private void retry(Client client, BlockedCall waiting, Progress progress) {
     if (isClosed) {
       return; // and the client is gone
     }
     boolean writes = waiting.call().spec().has(CommandFlag.WRITE);
     if (writes && (!services.mayWrite().getAsBoolean() || services.clientPause().holdsWrites())) {
-      reads.end();
+      progress.reads.end();
       blocking.postpone(client, waiting);
       return;
     }
@@ -79,7 +90,7 @@ final class BlockedRetries {
     CommandError denied = Permissions.refusal(call.spec(), call.request(), client.session());
     if (denied != null) {
       blocking.rejected(client, call);
-      fail(client, reads, denied);
+      fail(client, progress, denied);
       return;
     }
     time.beginBatch();
@@ -88,31 +99,42 @@ final class BlockedRetries {
     try {
       outcome = keyed.attempt(client, call, waiting.handler(), RETRY, waiting.deadlineNs());
     } catch (RuntimeException e) {
-      aborted(client, waiting, reads, Abort.of(e, call.spec()));
+      aborted(client, waiting, progress, Abort.of(e, call.spec()));
       return;
     }
-    reads.end();
+    progress.reads.end();
     if (outcome == RequestState.DONE) {
       blocking.finish(client);
     }
   }
 
-  private void aborted(Client client, BlockedCall waiting, ColdReads reads, Abort abort) {
+  private void aborted(Client client, BlockedCall waiting, Progress progress, Abort abort) {
+    progress.policy = progress.policy.after(abort, false);
+    CommandError refusal = progress.policy.refusal();
+    if (refusal != null) {
+      fail(client, progress, refusal);
+      return;
+    }
     switch (abort) {
-      case Abort.Cold(ColdMissException miss) -> loadAndRetry(client, waiting, reads, miss);
+      case Abort.Cold(ColdMissException miss) -> loadAndRetry(client, waiting, progress, miss);
       case Abort.Reserved(Claims claims) -> {
-        reads.end();
+        progress.reads.end();
         retryWhenAdmitted(client, waiting, claims);
       }
       case Abort.ReadOnly _, Abort.SlotTaken _ -> {
-        reads.end();
+        progress.reads.end();
         blocking.postpone(client, waiting);
       }
       case Abort.NoRoom(NoRoomException need) ->
-          answer(client, reads, Reply.error(ErrorReplies.reason(need)), services.endOfLog());
+          services
+              .memoryRoom()
+              .await(
+                  progress.policy.bytesToAwait(),
+                  need.isCollection(),
+                  suspend(client, waiting, progress));
       case Abort.OtherShard _ -> throw new IllegalStateException("a blocking command is no script");
-      case Abort.Rejected(Reply reply) -> answer(client, reads, reply, txn.observedSequence());
-      case Abort.Failed(Reply reply) -> answer(client, reads, reply, services.endOfLog());
+      case Abort.Rejected(Reply reply) -> answer(client, progress, reply, txn.observedSequence());
+      case Abort.Failed(Reply reply) -> answer(client, progress, reply, services.endOfLog());
     }
   }
 
@@ -125,7 +147,7 @@ final class BlockedRetries {
     Consumer<Reservation> retry =
         admission -> {
           if (admission.unavailableShard() == Reservation.NO_SHARD) {
-            retry(client, again, new ColdReads(residence), null);
+            retry(client, again, new Progress(residence), null);
           } else if (!isClosed && blocking.take(client, again)) {
             blocking.postpone(client, again); // it waits for data anyway, until its timeout
           }
@@ -137,35 +159,38 @@ final class BlockedRetries {
   }
 
   private void loadAndRetry(
-      Client client, BlockedCall waiting, ColdReads reads, ColdMissException miss) {
-    if (!reads.add(miss)) {
-      fail(client, reads, new CommandError(ErrorText.COLD_KEYS_DO_NOT_STAY));
+      Client client, BlockedCall waiting, Progress progress, ColdMissException miss) {
+    if (!progress.reads.add(miss)) {
+      fail(client, progress, new CommandError(ErrorText.COLD_KEYS_DO_NOT_STAY));
       return;
     }
+    services.coldLoader().load(miss.keys(), suspend(client, waiting, progress));
+  }
+
+  /// Suspends a call until the result is invoked, on any thread.
+  private ColdLoader.Completion suspend(Client client, BlockedCall waiting, Progress progress) {
     BlockedCall again =
         blocking.suspended(client, waiting.call(), waiting.handler(), waiting.deadlineNs());
-    services
-        .coldLoader()
-        .load(miss.keys(), failure -> client.onLoop(() -> retry(client, again, reads, failure)));
+    return failure -> client.onLoop(() -> retry(client, again, progress, failure));
   }
 
   private void retry(
-      Client client, BlockedCall again, ColdReads reads, @Nullable IOException failure) {
+      Client client, BlockedCall again, Progress progress, @Nullable IOException failure) {
     if (!blocking.take(client, again)) {
-      reads.end();
+      progress.reads.end();
     } else if (failure == null) {
-      retry(client, again, reads);
+      retry(client, again, progress);
     } else {
-      fail(client, reads, ErrorReplies.coldRead(failure));
+      fail(client, progress, ErrorReplies.coldRead(failure));
     }
   }
 
-  private void fail(Client client, ColdReads reads, CommandError reason) {
-    answer(client, reads, reason.reply(), 0);
+  private void fail(Client client, Progress progress, CommandError reason) {
+    answer(client, progress, reason.reply(), 0);
   }
 
-  private void answer(Client client, ColdReads reads, Reply reply, long sequence) {
-    reads.end();
+  private void answer(Client client, Progress progress, Reply reply, long sequence) {
+    progress.reads.end();
     client.session().reply(reply, sequence);
     blocking.finish(client);
   }

@@ -1,15 +1,16 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.execute.Abort;
 import io.trivet.server.execute.Client;
 import io.trivet.server.execute.ColdLoader;
 import io.trivet.server.execute.ColdReads;
 import io.trivet.server.execute.ErrorReplies;
 import io.trivet.server.execute.MemoryRoom;
+import io.trivet.server.execute.RetryPolicy;
 import io.trivet.server.reply.CommandError;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.txn.Draws;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class ColdWaits {
   private static final class Wait {
     private final ColdReads reads;
     private int count;
-    private long heldBytes;
+    private RetryPolicy policy = RetryPolicy.INITIAL;
     private boolean isPending;
     private boolean foundNoRoom;
     private boolean needsWorker;
@@ -112,15 +113,11 @@ final class ColdWaits {
     return wait != null && wait.needsWorker;
   }
 
-  /// For how much room the client's request waits. What a transaction holds is known only as far as
-  /// it has come, so each wait is for half as much again: a few attempts get it or are refused.
-  long roomToAwait(Client client, NoRoomException need) {
-    if (!need.endsTransaction()) {
-      return need.bytes();
-    }
+  /// Counts an aborted attempt of the client's request, and returns what follows from it.
+  RetryPolicy aborted(Client client, Abort abort) {
     Wait wait = waitOf(client);
-    wait.heldBytes = Math.max(need.bytes(), wait.heldBytes + wait.heldBytes / 2 + 1);
-    return wait.heldBytes;
+    wait.policy = wait.policy.after(abort, false);
+    return wait.policy;
   }
 
   /// Resumes the client when it is called, on any thread.

@@ -36,6 +36,7 @@ import io.trivet.server.execute.NativeHandler;
 import io.trivet.server.execute.QueueExecution;
 import io.trivet.server.execute.Refusals;
 import io.trivet.server.execute.RequestState;
+import io.trivet.server.execute.RetryPolicy;
 import io.trivet.server.execute.TxnRunner;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -387,7 +388,8 @@ public final class Dispatcher implements AutoCloseable {
     Session session = client.session();
     return switch (abort) {
       case Abort.Cold(ColdMissException miss) -> load(client, spec, miss);
-      case Abort.NoRoom(NoRoomException need) -> awaitRoom(client, need);
+      case Abort.NoRoom(NoRoomException need) ->
+          awaitRoom(client, spec, need, coldWaits.aborted(client, abort));
       case Abort.Reserved(Claims claims) -> {
         reservationWaits.park(client, claims);
         yield RequestState.AGAIN;
@@ -417,9 +419,15 @@ public final class Dispatcher implements AutoCloseable {
     return RequestState.DONE;
   }
 
-  private RequestState awaitRoom(RoutedClient client, NoRoomException need) {
-    long bytes = coldWaits.roomToAwait(client, need);
-    services.memoryRoom().await(bytes, need.isCollection(), coldWaits.resumption(client));
+  private RequestState awaitRoom(
+      RoutedClient client, CommandSpec spec, NoRoomException need, RetryPolicy policy) {
+    CommandError refusal = policy.refusal();
+    if (refusal != null) {
+      return refuse(client.session(), spec, refusal);
+    }
+    services
+        .memoryRoom()
+        .await(policy.bytesToAwait(), need.isCollection(), coldWaits.resumption(client));
     return RequestState.AGAIN;
   }
 
@@ -475,7 +483,7 @@ public final class Dispatcher implements AutoCloseable {
           keyed.remoteCall(client, parse(client, spec, request), handler);
       case KeyspaceHandler _ when coldWaits.needsWorker(client) ->
           runScripts(client, spec, request);
-      case KeyspaceHandler handler -> keyed.run(client, parse(client, spec, request), handler);
+      case KeyspaceHandler _ -> keyed.run(client, parse(client, spec, request));
       case BlockingHandler handler -> {
         Call call = parse(client, spec, request);
         long timeoutMs = handler.timeoutMs().applyAsLong(call);
@@ -486,7 +494,7 @@ public final class Dispatcher implements AutoCloseable {
         yield handler instanceof ScanHandler scan
                 && keyed.scan(client, parse(client, spec, request), scan)
             ? RequestState.DONE
-            : offload.run(client, spec, handler, request);
+            : offload.run(client, spec, request);
       }
       case ScriptHandler _ -> runScripts(client, spec, request);
       case DeferredHandler handler -> defer(client, parse(client, spec, request), handler);

@@ -2,13 +2,13 @@ package io.trivet.server.dispatch;
 
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
-import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.command.RemoteCallHandler;
 import io.trivet.server.command.ScanHandler;
 import io.trivet.server.execute.BlockedClients;
 import io.trivet.server.execute.Client;
+import io.trivet.server.execute.CommandExecutor;
 import io.trivet.server.execute.CommandTraits;
 import io.trivet.server.execute.KeyLocks;
 import io.trivet.server.execute.NativeHandler;
@@ -27,7 +27,6 @@ import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.reservation.ReservedException;
-import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ScanLimitException;
 import io.trivet.storage.value.Bytes;
@@ -55,7 +54,7 @@ final class KeyedExecution {
   private final KeyLocks locks = new KeyLocks();
 
   /// Made once, so that no command allocates it.
-  private final BiFunction<Call, KeyspaceHandler, Reply> lockAndExecute = this::lockAndExecute;
+  private final BiFunction<Session, Call, Reply> lockAndExecute = this::lockAndExecute;
 
   KeyedExecution(
       TxnRunner runner,
@@ -76,12 +75,9 @@ final class KeyedExecution {
     Session session = client.session();
     int slot = Slot.of(request.place(1), request.length(1));
     runner.begin(session.databaseIndex(), time.nowMs());
-    if (session.traits().leavesAccessClock()) {
-      txn.keepAccessClock();
-    }
     int bytesBefore = session.outbox().openBytes();
     try {
-      if (!runner.runInPlace(handler, request, slot, session.outbox().open(), session.protocol())) {
+      if (!runner.runInPlace(session, handler, request, slot)) {
         return false;
       }
     } catch (ColdMissException | ReservedException | FrameTooLargeException _) {
@@ -92,22 +88,23 @@ final class KeyedExecution {
   }
 
   /// Executes a command that neither waits nor leaves the loop.
-  RequestState run(Client client, Call call, KeyspaceHandler handler) {
-    begin(client, call);
-    return answer(client.session(), runner.runAndServe(blocking, lockAndExecute, call, handler));
+  RequestState run(Client client, Call call) {
+    begin(call);
+    return answer(
+        client.session(), runner.runAndServe(blocking, lockAndExecute, client.session(), call));
   }
 
-  private Reply lockAndExecute(Call call, KeyspaceHandler handler) {
-    return handler.execute(call, lockResident(call));
+  private Reply lockAndExecute(Session session, Call call) {
+    return CommandExecutor.execute(
+        txn, session, call, (KeyspaceHandler) call.spec().handler(), lock(call));
   }
 
   /// Lists or counts keys; false if that needs a worker.
   boolean scan(Client client, Call call, ScanHandler handler) {
     Session session = client.session();
     runner.begin(call.databaseIndex(), time.nowMs());
-    session.executes(call.spec(), txn);
     try {
-      answer(session, runner.run(() -> handler.read(call, txn.scan().brief())));
+      answer(session, runner.run(() -> CommandExecutor.scanBriefly(txn, session, call, handler)));
       return true;
     } catch (ScanLimitException _) {
       return false;
@@ -117,23 +114,29 @@ final class KeyedExecution {
   /// The first step of a command with a remote call, or, when the request comes again, the last.
   RequestState remoteCall(Client client, Call call, RemoteCallHandler handler) {
     RemoteCallHandler.RemoteCall back = remoteCalls.of(client);
+    begin(call);
     if (back != null) {
-      return run(client, call, (_, locked) -> back.end(locked));
+      return answer(
+          client.session(), runLocked(client.session(), call, (_, locked) -> back.end(locked)));
     }
-    begin(client, call);
     remoteCalls.start(
         client,
         runner.run(() -> {
           txn.requireWritable();
-          return handler.begin(call, client.session().server(), lockResident(call));
+          return CommandExecutor.beginRemoteCall(txn, client.session(), call, handler, lock(call));
         }));
     return RequestState.AGAIN;
+  }
+
+  private Reply runLocked(Session session, Call call, KeyspaceHandler handler) {
+    return runner.runAndServe(
+        blocking, () -> CommandExecutor.execute(txn, session, call, handler, lock(call)));
   }
 
   /// Answers a blocking command, or lets it wait.
   RequestState attempt(
       Client client, Call call, BlockingHandler handler, long timeoutMs, long deadlineNs) {
-    begin(client, call);
+    begin(call);
     Reply reply =
         runner.<@Nullable Reply>runAndServe(
             blocking, () -> answerOrWait(client, call, handler, timeoutMs, deadlineNs));
@@ -142,7 +145,7 @@ final class KeyedExecution {
 
   private @Nullable Reply answerOrWait(
       Client client, Call call, BlockingHandler handler, long timeoutMs, long deadlineNs) {
-    Reply reply = handler.attempt().execute(call, lockResident(call));
+    Reply reply = CommandExecutor.attempt(txn, client.session(), call, handler, lock(call));
     if (reply != null) {
       return reply;
     }
@@ -160,14 +163,14 @@ final class KeyedExecution {
     if (session.inTransaction()) {
       throw new CommandError(ErrorText.WATCH_INSIDE_MULTI);
     }
-    begin(client, call);
+    begin(call);
     session.reply(runner.run(() -> watchKeys(session, call)), 0);
     return RequestState.DONE;
   }
 
   private Reply watchKeys(Session session, Call call) {
     int epoch = CrossShardRules.epochOf(session); // first: it must not be newer than the versions
-    lock(call);
+    var _ = lock(call);
     List<Bytes> keys = keys(call);
     txn.requireResident(keys); // what has expired is deleted now: it is no change later
     runner.commit();
@@ -194,7 +197,7 @@ final class KeyedExecution {
   }
 
   /// Begins the transaction of a single command; it holds no slot yet.
-  private void begin(Client client, Call call) {
+  private void begin(Call call) {
     call.spec().keys(call, positions);
     runner.begin(call.databaseIndex(), time.nowMs());
     if (CommandTraits.onlyReads(call.spec())) {
@@ -202,35 +205,20 @@ final class KeyedExecution {
     }
     long wordBytes = (long) WORD_BYTES * call.request().count();
     txn.heap().hold(wordBytes + (long) KeyLocks.KEY_BYTES * positions.count());
-    if (client.session().traits().leavesAccessClock()
-        && !call.spec().has(CommandFlag.ALWAYS_TOUCHES)) {
-      txn.keepAccessClock();
-    }
-    client.session().executes(call.spec(), txn);
   }
 
-  private void lock(Call call) {
+  /// Locks the call's keys and returns them; null for a single key that is locked in place.
+  private @Nullable KeyLocks lock(Call call) {
     Request request = call.request();
-    int frameBytes = CommandTraits.frameBytes(request);
-    txn.expect(frameBytes);
-    txn.heap().growth().beginCommand(call.spec().has(CommandFlag.DENY_OOM) ? frameBytes : 0);
+    txn.expect(CommandTraits.frameBytes(request));
     if (positions.count() == 1 && request.heap() == null) {
       txn.lockKey(request.place(positions.word(0)), request.length(positions.word(0)));
-    } else {
-      locks.clear();
-      locks.add(request, positions, call.databaseIndex(), CommandTraits.needsValues(call.spec()));
-      locks.lock(txn);
+      return null;
     }
-  }
-
-  /// Locks the keys, and has them in memory if there are several: so a miss never comes after a
-  /// change. A single key is met first of all anyway.
-  private KeyspaceTxn lockResident(Call call) {
-    lock(call);
-    if (positions.count() > 1) {
-      locks.requireResident(txn);
-    }
-    return txn;
+    locks.clear();
+    locks.add(request, positions, call.databaseIndex(), CommandTraits.needsValues(call.spec()));
+    locks.lock(txn);
+    return locks;
   }
 
   /// The keys of the call that were locked.

@@ -9,10 +9,11 @@ import io.trivet.server.command.ScriptRunner;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.execute.Attempt;
 import io.trivet.server.execute.Client;
-import io.trivet.server.execute.ColdReads;
+import io.trivet.server.execute.ErrorReplies;
 import io.trivet.server.execute.ExecutionServices;
 import io.trivet.server.execute.QueueExecution;
 import io.trivet.server.execute.RequestState;
+import io.trivet.server.execute.RetryPolicy;
 import io.trivet.server.execute.RollbackException;
 import io.trivet.server.execute.Scratch;
 import io.trivet.server.execute.ScriptCall;
@@ -98,7 +99,7 @@ final class ScriptExecution {
         isRepeatable
             || (coldWaits.needsWorker(client)
                 && !hasAfterUnrepeatable(session.transaction(), CommandSpec::hasKeys));
-    AtomicInteger attemptsLeft = new AtomicInteger(mayRestart ? ColdReads.MOST_LONG_ATTEMPTS : 1);
+    AtomicInteger attemptsLeft = new AtomicInteger(mayRestart ? RetryPolicy.MAX_LASTING_MISSES : 1);
     return offload.submit(
         client,
         spec,
@@ -229,15 +230,12 @@ final class ScriptExecution {
       if (attemptsLeft.decrementAndGet() > 0) {
         throw miss;
       }
-      return givenUp(spec, new CommandError(ErrorText.OUT_OF_MEMORY));
+      return ErrorReplies.rolledBack(spec, new CommandError(ErrorText.OUT_OF_MEMORY));
     }
   }
 
   /// @throws RollbackException if a worker is needed
   private Reply attempt(Attempt attempt, CommandSpec spec, Request request) {
-    if (attempt.session().traits().leavesAccessClock()) {
-      attempt.txn().keepAccessClock();
-    }
     try {
       return attempt.allOrNothing(() -> execute(attempt, spec, request));
     } catch (RollbackException e) {
@@ -245,24 +243,18 @@ final class ScriptExecution {
       if (answer == null) {
         throw e;
       }
-      return givenUp(spec, answer);
+      return ErrorReplies.rolledBack(spec, answer);
     }
   }
 
   private Reply execute(Attempt attempt, CommandSpec spec, Request request) {
-    if (spec.handler() instanceof ScriptHandler handler) {
-      return attempt.executeAlone(spec, handler, request);
+    if (spec.handler() instanceof ScriptHandler) {
+      return attempt.executeAlone(spec, request);
     }
     if (spec.handler() != FlowHandler.EXEC) {
       return attempt.executeMoved(spec, request);
     }
     QueueExecution.lock(attempt.session().transaction(), attempt.txn());
     return exec.execute(attempt);
-  }
-
-  private static Reply givenUp(CommandSpec spec, CommandError reason) {
-    return spec.handler() == FlowHandler.EXEC
-        ? Reply.error(ErrorText.EXEC_ABORTED_BECAUSE, reason.sentence())
-        : reason.reply();
   }
 }

@@ -4,21 +4,22 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
-import io.trivet.server.command.KeyspaceHandler;
-import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.crossshard.call.CrossShardCalls;
 import io.trivet.server.execute.Abort;
 import io.trivet.server.execute.Client;
 import io.trivet.server.execute.ColdLoader;
 import io.trivet.server.execute.ColdReads;
+import io.trivet.server.execute.CommandExecutor;
 import io.trivet.server.execute.CommandTraits;
 import io.trivet.server.execute.ErrorReplies;
 import io.trivet.server.execute.ExecutionServices;
 import io.trivet.server.execute.QueueExecution;
 import io.trivet.server.execute.Refusals;
 import io.trivet.server.execute.RequestState;
+import io.trivet.server.execute.RetryPolicy;
 import io.trivet.server.execute.ScriptLimits;
 import io.trivet.server.execute.TxnRunner;
+import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
@@ -50,12 +51,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: called on the event loop; the rest runs on a worker, which may wait for the disk.
 final class WorkerExecution {
-
-  /// So often a command that was moved here waits for room for its result.
-  private static final int MOST_ROOM_WAITS = 3;
-
-  /// The pages that it reads take some of that room: a share of it, and about so much.
-  private static final long PASSING_BYTES = 512 << 10;
 
   private static final long TURN_WAIT_MS = 5_000;
 
@@ -100,7 +95,7 @@ final class WorkerExecution {
     this.refusals = refusals;
   }
 
-  RequestState run(Client client, CommandSpec spec, WholeKeyspaceHandler handler, Request request) {
+  RequestState run(Client client, CommandSpec spec, Request request) {
     Request own = request.copy();
     Call call = spec.parse(own);
     call.reuse(spec, own, client.session().databaseIndex());
@@ -116,8 +111,7 @@ final class WorkerExecution {
           } else if (CommandTraits.onlyReads(spec)) {
             txn.expectOnlyReads();
           }
-          session.executes(spec, txn);
-          return handler.executeAtOnce(call, session, txn);
+          return CommandExecutor.executeAtOnce(txn, session, call, null);
         },
         false);
   }
@@ -234,11 +228,11 @@ final class WorkerExecution {
   }
 
   /// Starts a load or a wait for memory, and waits for its end; returns its error, or null.
-  private static @Nullable Reply await(Consumer<ColdLoader.Completion> start) {
+  private static @Nullable CommandError await(Consumer<ColdLoader.Completion> start) {
     CompletableFuture<@Nullable IOException> end = new CompletableFuture<>();
     start.accept(end::complete);
     IOException failure = end.join();
-    return failure == null ? null : ErrorReplies.coldRead(failure).reply();
+    return failure == null ? null : ErrorReplies.coldRead(failure);
   }
 
   /// The attempts of one job on a worker, which waits between them.
@@ -246,8 +240,7 @@ final class WorkerExecution {
     private final TxnRunner runner;
     private final Job job;
     private final ColdReads reads;
-    private int longAttempts;
-    private int roomWaits;
+    private RetryPolicy policy = RetryPolicy.INITIAL;
     private @Nullable Claims conflict;
     private boolean needsOtherShard;
 
@@ -278,12 +271,20 @@ final class WorkerExecution {
         } catch (RuntimeException e) {
           abort = Abort.of(e, job.spec);
         }
-        Reply refusal;
+        policy = policy.after(abort, takesTurn || job.hasTurn);
+        CommandError refusal = policy.refusal();
+        if (refusal != null) {
+          return ErrorReplies.rolledBack(job.spec, refusal);
+        }
         switch (abort) {
           case Abort.Cold(ColdMissException miss) -> refusal = load(miss, takesTurn);
           case Abort.NoRoom(NoRoomException need) -> refusal = awaitRoom(need);
-          case Abort.Rejected(Reply reply) -> refusal = reply;
-          case Abort.Failed(Reply reply) -> refusal = reply;
+          case Abort.Rejected(Reply reply) -> {
+            return reply;
+          }
+          case Abort.Failed(Reply reply) -> {
+            return reply;
+          }
           case Abort.SlotTaken _ -> throw new IllegalStateException("a worker waits for slots");
           case Abort.Reserved(Claims claims) -> {
             conflict = job.admission == null ? claims : job.admission.claims().addAll(claims);
@@ -298,19 +299,15 @@ final class WorkerExecution {
           }
         }
         if (refusal != null) {
-          return refusal;
+          return ErrorReplies.rolledBack(job.spec, refusal);
         }
       }
     }
 
     /// Returns why the job is given up, or null if it can run again.
-    private @Nullable Reply load(ColdMissException miss, boolean hadTurn) {
-      longAttempts = hadTurn && !miss.beginsStep() ? longAttempts + 1 : 0;
-      if (longAttempts == ColdReads.MOST_LONG_ATTEMPTS) {
-        return Reply.error(ErrorText.OUT_OF_MEMORY);
-      }
+    private @Nullable CommandError load(ColdMissException miss, boolean hadTurn) {
       if (!reads.add(miss)) {
-        return Reply.error(ErrorText.COLD_KEYS_DO_NOT_STAY);
+        return new CommandError(ErrorText.COLD_KEYS_DO_NOT_STAY);
       }
       if (!hadTurn && job.needsTurn(reads)) {
         reads.end();
@@ -320,12 +317,8 @@ final class WorkerExecution {
     }
 
     /// Returns why the job is given up, or null if it can run again.
-    private @Nullable Reply awaitRoom(NoRoomException need) {
-      boolean isMoved = job.spec.handler() instanceof KeyspaceHandler;
-      if (!isMoved || roomWaits++ == MOST_ROOM_WAITS) {
-        return ErrorReplies.reply(need, job.spec.name());
-      }
-      long bytes = need.bytes() + roomWaits * (need.bytes() / 4 + PASSING_BYTES);
+    private @Nullable CommandError awaitRoom(NoRoomException need) {
+      long bytes = policy.bytesToAwait();
       return await(done -> services.memoryRoom().await(bytes, need.isCollection(), done));
     }
 

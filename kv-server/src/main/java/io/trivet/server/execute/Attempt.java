@@ -224,7 +224,7 @@ public final class Attempt {
   }
 
   /// Locks and executes a command of scripts that is all there is to do; its error is thrown.
-  public Reply executeAlone(CommandSpec spec, ScriptHandler handler, Request request) {
+  public Reply executeAlone(CommandSpec spec, Request request) {
     Call call = scratch.parseAlone(spec, request, session.databaseIndex());
     ScriptCall scope = new ScriptCall(this, call);
     if (CommandTraits.onlyReads(spec)) {
@@ -242,8 +242,7 @@ public final class Attempt {
     }
     locks.lock(txn);
     locks.requireResident(txn);
-    session.executes(spec, txn);
-    Reply reply = handler.execute(call, scope);
+    Reply reply = CommandExecutor.executeScript(txn, session, call, scope, null);
     scope.requireUnchangedCatalog();
     return reply;
   }
@@ -260,31 +259,26 @@ public final class Attempt {
   /// Executes a command in the session's database; its error is thrown.
   private Reply execute(Call call) {
     txn.useDatabase(session.databaseIndex());
-    session.executes(call.spec(), txn);
-    boolean adds = call.spec().has(CommandFlag.DENY_OOM);
-    txn.heap().growth().beginCommand(adds ? CommandTraits.frameBytes(call.request()) : 0);
-    if (mode != Mode.DECLARED || txn.holdsAll()) {
-      requireKeys(call); // what came before may have changed which they are, and where
-    }
+    // Earlier commands may have changed which its keys are, and where.
+    KeyLocks keys = mode != Mode.DECLARED || txn.holdsAll() ? lockKeys(call) : null;
     if (CommandTraits.publishes(call.spec())) {
       return publish(call);
     }
-    return call.spec().handler() instanceof ScriptHandler handler
-        ? handler.execute(call, new ScriptCall(this, call))
-        : call.spec().handler().executeAtOnce(call, session, txn);
+    return call.spec().handler() instanceof ScriptHandler
+        ? CommandExecutor.executeScript(txn, session, call, new ScriptCall(this, call), keys)
+        : CommandExecutor.executeAtOnce(txn, session, call, keys);
   }
 
   /// Messages are kept until the transaction ends, each with an entry per subscriber (I36).
   private Reply publish(Call call) {
     long before = session.publishedBytes();
-    Reply reply = call.spec().handler().executeAtOnce(call, session, txn);
+    Reply reply = CommandExecutor.executeAtOnce(txn, session, call, null);
     txn.heap().hold(session.publishedBytes() - before);
     return reply;
   }
 
-  /// Has the keys of a command locked and in memory, before it changes anything. A single key is
-  /// met first of all anyway.
-  private void requireKeys(Call call) {
+  /// Locks the keys of a command, and returns them.
+  private KeyLocks lockKeys(Call call) {
     if (call.spec().handler() instanceof WholeKeyspaceHandler && !txn.holdsAll()) {
       if (mode == Mode.BRIEF) {
         throw RollbackException.forWorker();
@@ -293,9 +287,7 @@ public final class Attempt {
     }
     KeyLocks locks = scratch.keys(call, txn);
     locks.forEachSlot(this::requireSlot);
-    if (locks.keyCount() > 1) {
-      locks.requireResident(txn);
-    }
+    return locks;
   }
 
   /// Has one more slot locked.

@@ -4,6 +4,7 @@ import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.Permissions;
+import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.receipt.Receipt;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
@@ -254,14 +255,9 @@ public final class BlockedClients {
       blocked.waiter().retry(blocked);
       return null;
     }
-    txn.useDatabase(blocked.databaseIndex());
     int changedBytes = txn.changedBytes();
     try {
-      txn.serveOthers();
-      for (Bytes key : blocked.keys()) {
-        txn.requireResident(key);
-      }
-      Reply reply = blocked.handler().attempt().execute(blocked.call(), txn);
+      Reply reply = CommandExecutor.attemptBlocked(txn, blocked);
       if (reply == null) {
         blocked.scheduleRetry();
       }
@@ -271,7 +267,11 @@ public final class BlockedClients {
     } catch (CommandError e) {
       return e.reply();
     } catch (NoRoomException need) {
-      return Reply.error(ErrorReplies.reason(need));
+      if (!need.isWorthWaiting() || txn.changedBytes() != changedBytes) {
+        return Reply.error(ErrorReplies.reason(need));
+      }
+      blocked.waiter().retry(blocked);
+      return null;
     } catch (ColdMissException | ReservedException _) {
       // No undo separates its changes from those of the transaction, so half of it must not commit.
       Invariant.check(
@@ -299,6 +299,11 @@ public final class BlockedClients {
     @Override
     public Receipt receipt() {
       return receipt;
+    }
+
+    @Override
+    public Caller caller() {
+      return client.session().caller();
     }
 
     /// At the end of a hand-over the call stays, for the next primary to answer.

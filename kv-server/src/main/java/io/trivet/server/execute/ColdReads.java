@@ -14,9 +14,6 @@ import java.util.Set;
 /// Threads: one at a time.
 public final class ColdReads {
 
-  /// So often a lasting transaction restarts because memory had no room for a key at once.
-  public static final int MOST_LONG_ATTEMPTS = 16;
-
   /// A key that was read may be missed once more by chance, but not this often.
   private static final int MOST_RETURNS = 16;
 

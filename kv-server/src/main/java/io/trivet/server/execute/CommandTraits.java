@@ -25,6 +25,11 @@ public final class CommandTraits {
         && spec.handler() != FlowHandler.WATCH;
   }
 
+  /// Whether CLIENT TRACKING remembers the keys of a command.
+  public static boolean isTracked(CommandSpec spec) {
+    return spec.readsKeys() && spec.has(CommandFlag.READONLY);
+  }
+
   /// Whether a command sends a message to subscribers.
   public static boolean publishes(CommandSpec spec) {
     return spec.has(CommandFlag.PUBSUB) && spec.has(CommandFlag.MAY_REPLICATE);

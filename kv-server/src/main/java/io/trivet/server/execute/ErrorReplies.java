@@ -1,5 +1,7 @@
 package io.trivet.server.execute;
 
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.FlowHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -39,6 +41,13 @@ public final class ErrorReplies {
         yield Reply.error("ERR internal error");
       }
     };
+  }
+
+  /// The reply to a request that has been rolled back and is not retried.
+  public static Reply rolledBack(CommandSpec spec, CommandError reason) {
+    return spec.handler() == FlowHandler.EXEC
+        ? Reply.error(ErrorText.EXEC_ABORTED_BECAUSE, reason.sentence())
+        : reason.reply();
   }
 
   /// The error for a command that has no room.

@@ -1,14 +1,14 @@
 package io.trivet.server.execute;
 
-import io.netty.buffer.ByteBuf;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.Session;
 import io.trivet.storage.txn.OwnedTxn;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Begins, runs and ends the transactions of one thread. Nothing else in this package commits or
-/// unlocks (ADR 0087).
+/// Begins, runs and ends the transactions of one thread. Nothing else on the request path commits
+/// or unlocks (ADR 0087).
 ///
 /// Use: [#begin], then one of the `run` methods, whose work locks the slots that it needs. When
 /// that returns or throws, the transaction has ended and holds no lock. [Abort] says what an
@@ -81,11 +81,10 @@ public final class TxnRunner {
 
   /// Locks a slot and runs a native handler. It has a call site of its own, so that the compiler
   /// can inline GET and SET.
-  public boolean runInPlace(
-      NativeHandler handler, Request request, int slot, ByteBuf out, int protocol) {
+  public boolean runInPlace(Session session, NativeHandler handler, Request request, int slot) {
     txn.lock(slot);
     try {
-      return handler.execute(request, slot, txn, out, protocol);
+      return CommandExecutor.executeInPlace(txn, session, handler, request, slot);
     } catch (RuntimeException | Error e) {
       txn.breakOff(e);
       throw e;

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.TimeoutArg;
+import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.receipt.Receipt;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -28,6 +29,9 @@ public final class BlockedCall {
   public interface Waiter {
     /// The receipt of the call.
     Receipt receipt();
+
+    /// The settings of its client.
+    Caller caller();
 
     /// The wait was answered by a transaction with this sequence.
     void answered(BlockedCall call, Reply reply, long sequence);

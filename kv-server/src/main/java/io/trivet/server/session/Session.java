@@ -3,9 +3,9 @@ package io.trivet.server.session;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.acl.Account;
 import io.trivet.server.acl.User;
-import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.config.GroupOptions;
+import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.pubsub.ChannelKind;
 import io.trivet.server.pubsub.Message;
 import io.trivet.server.pubsub.PrimaryAnnouncement;
@@ -28,7 +28,6 @@ import io.trivet.server.view.Download;
 import io.trivet.server.view.ReplyMode;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
-import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -392,13 +391,9 @@ public final class Session implements SessionAccess, Subscriber {
     }
   }
 
-  /// The transaction is about to execute a command of this client, before it looks at its keys.
-  public void executes(CommandSpec spec, OwnedTxn txn) {
-    txn.raiseMisses(spec.readsKeys());
-    Tracker tracking = tracker;
-    if (tracking != null) {
-      tracking.executes(spec.readsKeys() && spec.has(CommandFlag.READONLY), txn);
-    }
+  /// The settings with which its next command is executed.
+  public Caller caller() {
+    return traits.leavesAccessClock() ? Caller.NO_TOUCH : Caller.PLAIN;
   }
 
   /// The request is held back for a pause or a primary; then it comes again.

@@ -10,6 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A memory from which nothing can leave: what would need more is refused, the rest goes on.
 final class MemoryFullTest {
@@ -103,6 +105,27 @@ final class MemoryFullTest {
     node.memoryRoomOnDemand(LARGE_BYTES, waits::add);
     assertThat(client.ask(request)).isEqualTo(":0\r\n");
     assertThat(waits).hasSizeLessThan(5);
+  }
+
+  /// DBSIZE takes a transaction or a script to a worker.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "COPY large new",
+        "MULTI;COPY large new;EXEC",
+        "MULTI;DBSIZE;COPY large new;EXEC",
+        "EVAL redis.call('COPY','large','new') 0",
+        "EVAL redis.call('DBSIZE')redis.call('COPY','large','new') 0",
+        "SORT list ALPHA STORE new"
+      })
+  void everyContextWaitsForEviction(String requests) {
+    client.ask("SETBIT", "large", "" + 8 * LARGE_BYTES / 2, "1");
+    client.ask("RPUSH", "list", "x".repeat(100_000), "y".repeat(100_000));
+    node.memoryRoomOnDemand(8 * LARGE_BYTES, _ -> {});
+    for (String request : requests.split(";", -1)) {
+      assertThat(client.ask(request.split(" "))).doesNotContain("OOM");
+    }
+    assertThat(client.ask("EXISTS", "new")).isEqualTo(":1\r\n");
   }
 
   /// As since Redis 7.4.

@@ -47,7 +47,7 @@ record Sorting(
   /// @param ordersSets the result is stored or goes to a script, so that the order of a set must
   ///   not be left to chance
   List<@Nullable Bytes> run(Bytes key, KeyspaceTxn txn, boolean ordersSets) {
-    ValueType type = txn.exists(key) ? txn.type(key) : null;
+    ValueType type = txn.touch(key) ? txn.type(key) : null;
     if (type == ValueType.STRING || type == ValueType.HASH || type == ValueType.STREAM) {
       throw new CommandError(ErrorText.WRONG_TYPE);
     }

@@ -5,6 +5,7 @@ import io.trivet.server.crossshard.protocol.Refusal;
 import io.trivet.server.execute.Abort;
 import io.trivet.server.execute.ColdReads;
 import io.trivet.server.execute.ErrorReplies;
+import io.trivet.server.execute.RetryPolicy;
 import io.trivet.server.execute.RollbackException;
 import io.trivet.server.execute.Scratch;
 import io.trivet.server.execute.TxnRunner;
@@ -31,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the shard's; `runAll` also on a worker, while the shard's only calls [#cancel].
 final class BranchTask {
-  private static final int MOST_ROOM_WAITS = 3;
 
   /// A sequence of transactions. One that throws has had no effect, and is repeated.
   interface Work {
@@ -57,8 +57,7 @@ final class BranchTask {
   private final LongRun turn;
   private long seed;
   private long observedSequence;
-  private int roomWaits;
-  private int longAttempts;
+  private RetryPolicy policy = RetryPolicy.INITIAL;
   private boolean isLasting;
   private boolean isOnWorker;
   private @Nullable Claims conflict;
@@ -127,6 +126,7 @@ final class BranchTask {
         runner.run(() -> runOne(runner, scratch));
         observedSequence = Math.max(observedSequence, runner.txn().observedSequence());
         seed++;
+        policy = RetryPolicy.INITIAL;
       }
       return null;
     } catch (RuntimeException e) {
@@ -162,9 +162,19 @@ final class BranchTask {
   }
 
   private void aborted(Abort abort) {
+    policy = policy.after(abort, isLasting);
+    CommandError refusal = policy.refusal();
+    if (refusal != null) {
+      refuse(KeyspaceBranches.rejected(refusal.reply()));
+      return;
+    }
     switch (abort) {
       case Abort.Cold(ColdMissException miss) -> load(miss);
-      case Abort.NoRoom(NoRoomException need) -> awaitRoom(need);
+      case Abort.NoRoom(NoRoomException need) ->
+          branches
+              .services
+              .memoryRoom()
+              .await(policy.bytesToAwait(), need.isCollection(), this::waited);
       case Abort.SlotTaken _ -> awaitLongRun();
       case Abort.Reserved(Claims claims) -> {
         conflict = claims;
@@ -178,10 +188,7 @@ final class BranchTask {
   }
 
   private void load(ColdMissException miss) {
-    longAttempts = isLasting && !miss.beginsStep() ? longAttempts + 1 : 0;
-    if (longAttempts == ColdReads.MOST_LONG_ATTEMPTS) {
-      refuse(KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY));
-    } else if (!reads.add(miss)) {
+    if (!reads.add(miss)) {
       refuse(KeyspaceBranches.rejected(ErrorText.COLD_KEYS_DO_NOT_STAY));
     } else if (!isLasting && reads.isLong(1)) {
       isLasting = true;
@@ -189,16 +196,6 @@ final class BranchTask {
       start();
     } else {
       branches.services.coldLoader().load(miss.keys(), this::waited);
-    }
-  }
-
-  /// What a transaction needs is known only as far as it has come, so each wait is for more.
-  private void awaitRoom(NoRoomException need) {
-    if (roomWaits == MOST_ROOM_WAITS) {
-      refuse(KeyspaceBranches.rejected(ErrorReplies.reason(need)));
-    } else {
-      long bytes = need.bytes() + roomWaits++ * need.bytes() / 2;
-      branches.services.memoryRoom().await(bytes, need.isCollection(), this::waited);
     }
   }
 

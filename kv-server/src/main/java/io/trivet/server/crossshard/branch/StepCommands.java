@@ -4,21 +4,15 @@ import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.ContainerHandler;
-import io.trivet.server.command.DeferredHandler;
-import io.trivet.server.command.FlowHandler;
-import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.command.ScriptScope;
-import io.trivet.server.command.ServerHandler;
-import io.trivet.server.command.SessionHandler;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.crossshard.step.Operation.Run;
 import io.trivet.server.crossshard.step.StepResult.Item;
 import io.trivet.server.execute.Attempt;
-import io.trivet.server.execute.CommandTraits;
+import io.trivet.server.execute.CommandExecutor;
 import io.trivet.server.execute.KeyLocks;
 import io.trivet.server.execute.LibraryLoader;
 import io.trivet.server.execute.QueuedKeys;
@@ -46,8 +40,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Calls the handlers of a step's commands. They need no session: home has checked the ACL, and
-/// records the client's command.
+/// Checks and runs a step's commands. They need no session: home has checked the ACL, and records
+/// the client's command.
 ///
 /// Threads: that of the step's [BranchTask].
 final class StepCommands {
@@ -60,6 +54,11 @@ final class StepCommands {
     this.branches = branches;
     this.holder = holder;
     this.caller = caller;
+  }
+
+  /// The same commands for a dry run, which is no access to their keys.
+  StepCommands withoutTouch() {
+    return new StepCommands(branches, holder, caller.withoutTouch());
   }
 
   /// Whether any of the commands may walk the keyspace or run Lua.
@@ -195,29 +194,9 @@ final class StepCommands {
   }
 
   private Reply execute(OwnedTxn txn, Scratch scratch, Call call) {
-    CommandSpec spec = call.spec();
     txn.useDatabase(call.databaseIndex());
-    txn.raiseMisses(spec.readsKeys());
-    txn.heap()
-        .growth()
-        .beginCommand(
-            spec.has(CommandFlag.DENY_OOM) ? CommandTraits.frameBytes(call.request()) : 0);
-    KeyLocks keys = scratch.keys(call, txn);
-    if (keys.keyCount() > 1) {
-      keys.requireResident(txn);
-    }
-    return switch (spec.handler()) {
-      case KeyspaceHandler handler -> handler.execute(call, txn);
-      case WholeKeyspaceHandler handler -> handler.execute(call, txn);
-      case BlockingHandler handler -> handler.executeAtOnce(call, txn);
-      case ScriptHandler handler -> handler.execute(call, new LibraryScope(branches.server, txn));
-      case SessionHandler _,
-          ServerHandler _,
-          DeferredHandler _,
-          FlowHandler _,
-          ContainerHandler _ ->
-          throw new IllegalStateException("a step has a command that uses no data");
-    };
+    return CommandExecutor.executeInStep(
+        txn, caller, call, new LibraryScope(branches.server, txn), scratch.keys(call, txn));
   }
 
   /// See [StepResult#resolved] and [StepResult#retryAtMs].

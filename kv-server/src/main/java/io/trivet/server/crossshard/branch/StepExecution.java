@@ -160,7 +160,7 @@ final class StepExecution implements BranchTask.Work {
             txn,
             holder,
             commands.scope(List.of(run)),
-            () -> commands.execute(txn, scratch, List.of(run)));
+            () -> commands.withoutTouch().execute(txn, scratch, List.of(run)));
       }
       case Operation.Savepoint _ -> {
         savepoint = draft.savepoint();

@@ -143,7 +143,7 @@ final class CrossShardCall {
   }
 
   private ReceivedRequest received() {
-    Caller caller = new Caller(session.traits().leavesAccessClock(), false, false);
+    Caller caller = session.caller();
     if (batch != null) {
       return exec(caller, batch.commands());
     }

@@ -4,10 +4,10 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CallingScript;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.command.ScriptScope;
 import io.trivet.server.crossshard.strategy.ScriptRounds;
 import io.trivet.server.crossshard.strategy.ScriptRounds.Command;
+import io.trivet.server.execute.CommandExecutor;
 import io.trivet.server.execute.ErrorReplies;
 import io.trivet.server.execute.ExecutionServices;
 import io.trivet.server.execute.RollbackException;
@@ -114,7 +114,7 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
 
   private Reply replyOrError() {
     try {
-      return ((ScriptHandler) call.spec().handler()).execute(call, this);
+      return CommandExecutor.executeScript(call, this);
     } catch (CommandError notAdmitted) {
       return notAdmitted.reply();
     } finally {

@@ -1,0 +1,153 @@
+package io.trivet.server.execute;
+
+import io.trivet.server.command.BlockingHandler;
+import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.ContainerHandler;
+import io.trivet.server.command.DeferredHandler;
+import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.KeyspaceHandler;
+import io.trivet.server.command.RemoteCallHandler;
+import io.trivet.server.command.ScanHandler;
+import io.trivet.server.command.ScriptHandler;
+import io.trivet.server.command.ScriptScope;
+import io.trivet.server.command.ServerHandler;
+import io.trivet.server.command.SessionHandler;
+import io.trivet.server.command.WholeKeyspaceHandler;
+import io.trivet.server.crossshard.step.Caller;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
+import io.trivet.server.session.BlockedCall;
+import io.trivet.server.session.Session;
+import io.trivet.server.tracking.Tracker;
+import io.trivet.storage.txn.AccessClocks;
+import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.txn.ScanLimitException;
+import io.trivet.storage.value.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/// The only caller of handlers that use data (ADR 0108). Each method first applies the client's
+/// settings to the transaction, so a command behaves alike in every context.
+///
+/// The transaction has begun and holds the slots of the command's keys. A parameter `keys` lists
+/// those to load first, so that no cold miss follows a change. Errors are thrown, and nothing is
+/// allocated.
+///
+/// Threads: the transaction's.
+public final class CommandExecutor {
+  private CommandExecutor() {}
+
+  /// Executes a single command on keys. It has its own call site because it is the hot path.
+  public static Reply execute(
+      OwnedTxn txn, Session session, Call call, KeyspaceHandler handler, @Nullable KeyLocks keys) {
+    prepare(txn, session, call, keys);
+    return handler.execute(call, txn);
+  }
+
+  /// Executes a command of any kind without blocking: in EXEC, in a script or on a worker.
+  public static Reply executeAtOnce(
+      OwnedTxn txn, Session session, Call call, @Nullable KeyLocks keys) {
+    prepare(txn, session, call, keys);
+    return call.spec().handler().executeAtOnce(call, session, txn);
+  }
+
+  /// Executes a command that runs Lua or uses the function libraries.
+  static Reply executeScript(
+      OwnedTxn txn, Session session, Call call, ScriptScope scope, @Nullable KeyLocks keys) {
+    prepare(txn, session, call, keys);
+    return executeScript(call, scope);
+  }
+
+  /// The same without a transaction, for a script across shards. Its commands become steps.
+  public static Reply executeScript(Call call, ScriptScope scope) {
+    return ((ScriptHandler) call.spec().handler()).execute(call, scope);
+  }
+
+  /// Executes GET or SET in place, for a client that tracks no keys; see [NativeHandler#execute].
+  static boolean executeInPlace(
+      OwnedTxn txn, Session session, NativeHandler handler, Request request, int slot) {
+    AccessClocks.update(txn, !session.caller().keepsAccessClock());
+    return handler.execute(request, slot, txn, session.outbox().open(), session.protocol());
+  }
+
+  /// Lists or counts keys on an event loop.
+  ///
+  /// @throws ScanLimitException if that needs a worker
+  public static Reply scanBriefly(OwnedTxn txn, Session session, Call call, ScanHandler handler) {
+    prepare(txn, session, call, null);
+    return handler.read(call, txn.scan().brief());
+  }
+
+  /// Attempts a blocking command; returns null if it has to wait.
+  public static @Nullable Reply attempt(
+      OwnedTxn txn, Session session, Call call, BlockingHandler handler, @Nullable KeyLocks keys) {
+    prepare(txn, session, call, keys);
+    return handler.attempt().execute(call, txn);
+  }
+
+  /// The same in the transaction of another client, which has made one of its keys ready.
+  static @Nullable Reply attemptBlocked(OwnedTxn txn, BlockedCall blocked) {
+    apply(txn, blocked.waiter().caller(), blocked.call());
+    txn.serveOthers();
+    for (Bytes key : blocked.keys()) {
+      txn.requireResident(key);
+    }
+    return blocked.handler().attempt().execute(blocked.call(), txn);
+  }
+
+  /// Executes the first step of a command that calls another server.
+  public static RemoteCallHandler.RemoteCall beginRemoteCall(
+      OwnedTxn txn,
+      Session session,
+      Call call,
+      RemoteCallHandler handler,
+      @Nullable KeyLocks keys) {
+    prepare(txn, session, call, keys);
+    return handler.begin(call, session.server(), txn);
+  }
+
+  /// Executes a command in a step of a transaction across shards, which has no session.
+  public static Reply executeInStep(
+      OwnedTxn txn, Caller caller, Call call, ScriptScope libraries, KeyLocks keys) {
+    apply(txn, caller, call);
+    load(txn, keys);
+    return switch (call.spec().handler()) {
+      case KeyspaceHandler handler -> handler.execute(call, txn);
+      case WholeKeyspaceHandler handler -> handler.execute(call, txn);
+      case BlockingHandler handler -> handler.executeAtOnce(call, txn);
+      case ScriptHandler handler -> handler.execute(call, libraries);
+      case SessionHandler _,
+          ServerHandler _,
+          DeferredHandler _,
+          FlowHandler _,
+          ContainerHandler _ ->
+          throw new IllegalStateException("a step has a command that uses no data");
+    };
+  }
+
+  private static void prepare(OwnedTxn txn, Session session, Call call, @Nullable KeyLocks keys) {
+    apply(txn, session.caller(), call);
+    Tracker tracker = session.tracker();
+    if (tracker != null) {
+      tracker.executes(CommandTraits.isTracked(call.spec()), txn);
+    }
+    load(txn, keys);
+  }
+
+  private static void apply(OwnedTxn txn, Caller caller, Call call) {
+    CommandSpec spec = call.spec();
+    txn.useDatabase(call.databaseIndex());
+    AccessClocks.update(txn, !caller.keepsAccessClock() || spec.has(CommandFlag.ALWAYS_TOUCHES));
+    txn.raiseMisses(spec.readsKeys());
+    boolean adds = spec.has(CommandFlag.DENY_OOM);
+    txn.heap().growth().beginCommand(adds ? CommandTraits.frameBytes(call.request()) : 0);
+  }
+
+  /// A handler looks up a single key before its first change anyway.
+  private static void load(OwnedTxn txn, @Nullable KeyLocks keys) {
+    if (keys != null && keys.keyCount() > 1) {
+      keys.requireResident(txn);
+    }
+  }
+}
