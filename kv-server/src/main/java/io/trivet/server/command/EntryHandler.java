@@ -1,7 +1,7 @@
 package io.trivet.server.command;
 
 /// A [KeyspaceHandler] that asks whether its keys exist, of what type they are and when they
-/// expire, changes that, or deletes them, and never looks at what they hold: large collections that
-/// are on disk stay there.
+/// expire, changes that, or deletes or overwrites them, and never looks at what they hold: large
+/// collections and strings that are on disk stay there.
 @FunctionalInterface
 public interface EntryHandler extends KeyspaceHandler {}

@@ -10,7 +10,9 @@ import io.trivet.storage.keyspace.PendingTransfers;
 import io.trivet.storage.keyspace.PinnedRows;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.page.RowSnapshot;
+import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.table.ChunkedStrings;
+import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.Loan;
 import io.trivet.storage.table.RecordDescriptor;
@@ -467,6 +469,17 @@ public final class CheckpointSource {
     }
 
     private void showBytes(long record, RecordKind kind) {
+      if (ColdString.is(record)) {
+        sink.putChunked(
+            place(record, false),
+            EntryRow.ofChunks(
+                RecordDescriptor.version(record),
+                kind,
+                RecordDescriptor.expiresAtMs(record),
+                ColdString.length(record),
+                ColdString.chunksVersion(record)));
+        return;
+      }
       if (kind.isString()
           && (RecordDescriptor.valueLength(record) > lockBytes || ChunkedStrings.has(record))) {
         lend(record, kind);

@@ -176,7 +176,6 @@ final class DirtyBatch implements DirtySink {
   @Override
   public void putLent(
       Place place, long entryVersion, RecordKind kind, long expiresAtMs, Loan value) {
-    note(entryVersion);
     if (place.hasRows()) {
       deleteRows(rows, place);
     }
@@ -185,15 +184,16 @@ final class DirtyBatch implements DirtySink {
     boolean isWhole = chunksVersion == entryVersion;
     key.pieces(place.space(), place.slot(), place.keyAddress(), place.keyLength(), chunksVersion);
     strings.add(key.copy(), value, isWhole);
+    putChunked(
+        place, EntryRow.ofChunks(entryVersion, kind, expiresAtMs, value.length(), chunksVersion));
+  }
+
+  @Override
+  public void putChunked(Place place, EntryRow entry) {
+    note(entry.version());
+    isExtended |= entry.chunksVersion() != entry.version();
     key.entry(place.space(), place.slot(), place.order(), place.keyAddress(), place.keyLength());
-    int length = EntryRow.HEADER_BYTES + Integer.BYTES + (isWhole ? 0 : Long.BYTES);
-    int at = rows.put(key.array(), key.length(), length);
-    EntryRow.writeHeader(rows.array(), at, entryVersion, kind, expiresAtMs);
-    EntryRow.writePieces(rows.array(), at, value.length());
-    if (!isWhole) {
-      EntryRow.writeChunksVersion(rows.array(), at, chunksVersion);
-      isExtended = true;
-    }
+    putRow(rows, key, entry.row().array());
     list(place);
   }
 

@@ -3,6 +3,7 @@ package io.trivet.storage.checkpoint;
 import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.page.RowSnapshot;
+import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.table.Loan;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.RowLocation;
@@ -29,6 +30,9 @@ public interface DirtySink {
 
   /// A live entry with a string that is stored in chunks; those that the store lacks are lent.
   void putLent(Place place, long version, RecordKind kind, long expiresAtMs, Loan value);
+
+  /// The entry of a chunked string, without its chunks.
+  void putChunked(Place place, EntryRow entry);
 
   /// The changed pages of the collection that was just put, which it has not shown. The sink closes
   /// the snapshot, and takes its rows without the lock, before the next drain.

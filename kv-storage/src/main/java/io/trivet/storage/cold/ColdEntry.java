@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
 /// @param collection the expanded collection, all of whose rows are stored; null if it was not
 ///   read, or if there is none
 /// @param string the string, if it was read into its record at once, or null
+/// @param isColdString whether `value` is that of a `ColdString`
 public record ColdEntry(
     long version,
     RecordKind kind,
     long expiresAtMs,
     Bytes value,
     @Nullable CollectionValue collection,
-    @Nullable LoadedString string) {
+    @Nullable LoadedString string,
+    boolean isColdString) {
 
   /// An entry whose value is on the heap.
   public ColdEntry(
@@ -28,11 +30,11 @@ public record ColdEntry(
       long expiresAtMs,
       Bytes value,
       @Nullable CollectionValue collection) {
-    this(version, kind, expiresAtMs, value, collection, null);
+    this(version, kind, expiresAtMs, value, collection, null, false);
   }
 
   /// An entry with a string that was read into its record.
   public static ColdEntry of(long version, RecordKind kind, long expiresAtMs, LoadedString string) {
-    return new ColdEntry(version, kind, expiresAtMs, Bytes.EMPTY, null, string);
+    return new ColdEntry(version, kind, expiresAtMs, Bytes.EMPTY, null, string, false);
   }
 }

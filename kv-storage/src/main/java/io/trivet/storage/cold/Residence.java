@@ -9,6 +9,7 @@ import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.page.Page;
+import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.LoadedString;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
@@ -150,12 +151,21 @@ public final class Residence {
       }
       int cell = table.find(address, length, hash);
       return cell == SlotTable.ABSENT
+          || acceptsRange(table.record(cell), key)
           || (key.withValue()
               && RecordDescriptor.isFlagged(table.record(cell), RecordDescriptor.VALUE_COLD));
     } finally {
       keyspace.locks().unlock(key.slot());
       Native.free(address, block);
     }
+  }
+
+  private static boolean acceptsRange(long record, ColdKey key) {
+    ColdKey.Range range = key.range();
+    return range != null
+        && ColdString.is(record)
+        && range.to() <= ColdString.length(record)
+        && ColdString.accepts(record, range.from(), range.to());
   }
 
   /// Brings a key into memory: the entry that the store has, or the knowledge that it has none.
@@ -179,6 +189,10 @@ public final class Residence {
           insert(table, address, length, hash, entry, nowMs);
         } else if (entry != null && entry.collection() != null) {
           complete(table, table.record(cell), entry.collection());
+        } else if (entry != null && entry.string() != null && ColdString.is(table.record(cell))) {
+          entry.string().complete(table, cell);
+        } else if (entry != null && entry.isColdString() && acceptsRange(table.record(cell), key)) {
+          ColdString.addRange(table, cell, entry.value());
         }
       }
     } finally {
@@ -449,6 +463,7 @@ public final class Residence {
     } else {
       Native.copyIn(cold.value().array(), 0, length, RecordDescriptor.valueAddress(record));
       RecordDescriptor.listed(record);
+      RecordDescriptor.flag(record, RecordDescriptor.VALUE_COLD, cold.isColdString());
     }
     if (cold.kind().isExpanded()) {
       RecordDescriptor.flag(record, RecordDescriptor.HAS_ROWS, true);

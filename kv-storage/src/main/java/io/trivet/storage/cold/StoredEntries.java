@@ -9,13 +9,17 @@ import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.store.StoredRows;
+import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.LoadedString;
+import io.trivet.storage.table.Space;
+import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.Encoding;
 import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.RowsDecoder;
 import io.trivet.storage.value.ValueType;
+import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -118,7 +122,9 @@ final class StoredEntries {
   }
 
   private ColdKey namedAnew(ColdKey key) {
-    return residence.coldKey(key.space(), key.slot(), key.key(), key.withValue());
+    return residence
+        .coldKey(key.space(), key.slot(), key.key(), key.withValue())
+        .withRange(key.range());
   }
 
   private byte[] rowOf(ColdKey key) {
@@ -132,6 +138,9 @@ final class StoredEntries {
       return null;
     }
     EntryRow entry = read(key, value);
+    if (entry.isInPieces() && !needsWholeString(key) && key.range() == null) {
+      return coldString(entry, ColdString.encode(entry.stringLength(), entry.chunksVersion()));
+    }
     if (entry.kind().isExpanded() && !key.withValue()) {
       return entry(entry);
     }
@@ -141,6 +150,16 @@ final class StoredEntries {
     return entry.isInPieces() || entry.kind().isExpanded()
         ? inRows(key, row, part)
         : inOneRow(key, entry);
+  }
+
+  /// Libraries and transaction records are only looked up for their content.
+  private static boolean needsWholeString(ColdKey key) {
+    return key.withValue() || key.space() == Space.LIBRARIES_ID || key.space() == Space.RECORDS_ID;
+  }
+
+  private static ColdEntry coldString(EntryRow entry, Bytes encoded) {
+    return new ColdEntry(
+        entry.version(), entry.kind(), entry.expiresAtMs(), encoded, null, null, true);
   }
 
   /// The entry without a collection that lies in rows of its own.
@@ -184,6 +203,11 @@ final class StoredEntries {
         return null;
       }
       EntryRow entry = read(key, cursor.value());
+      ColdKey.Range range = key.range();
+      if (entry.isInPieces() && range != null) {
+        part.addString(range.to() - range.from());
+        return coldString(entry, range(key, entry, range, cursor));
+      }
       if (entry.isInPieces()) {
         part.addString(entry.stringLength());
         return string(key, entry, cursor);
@@ -198,6 +222,37 @@ final class StoredEntries {
       RowsDecoder decoder = new RowsDecoder(type, entry.kind().hasFieldTimes());
       return entry(key, entry, rows(key, decoder, cursor, part));
     }
+  }
+
+  /// Reads the chunks that cover a range. All but the last have the length of the string's first.
+  private Bytes range(ColdKey key, EntryRow entry, ColdKey.Range range, StoreCursor cursor)
+      throws StoreException {
+    int length = entry.stringLength();
+    byte[] prefix =
+        new StoreKey()
+            .pieces(key.space(), key.slot(), key.key().array(), entry.chunksVersion())
+            .copy();
+    int chunkBytes = chunk(key, prefix, 0, cursor).length;
+    int from = range.from() - range.from() % chunkBytes;
+    ByteArrayOutputStream chunks = new ByteArrayOutputStream();
+    for (int at = from; at < Math.min(range.to(), length); at += chunkBytes) {
+      byte[] chunk = chunk(key, prefix, at, cursor);
+      if (chunk.length != Math.min(chunkBytes, length - at)) {
+        throw damaged(key, "a chunk of " + chunk.length + " bytes at offset " + at, null);
+      }
+      chunks.writeBytes(chunk);
+    }
+    return ColdString.encode(length, entry.chunksVersion(), from, chunks.toByteArray());
+  }
+
+  private byte[] chunk(ColdKey key, byte[] prefix, int offset, StoreCursor cursor)
+      throws StoreException {
+    byte[] row = new StoreKey().piece(prefix, offset).copy();
+    byte[] chunk = cursor.seek(row) && Arrays.equals(cursor.key(), row) ? cursor.value() : null;
+    if (chunk == null || chunk.length == 0) {
+      throw damaged(key, "no chunk at offset " + offset, null);
+    }
+    return chunk;
   }
 
   /// Reads a string in pieces, one at a time.

@@ -6,6 +6,8 @@ import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.PageAddress;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.store.EntryRow;
+import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
@@ -53,12 +55,11 @@ public final class DigestSource implements AutoCloseable {
   ///
   /// @param known keys of the range of which memory has the truth, be it that they are gone; null
   ///   if it knows all keys
-  /// @param collections of which memory has all but the elements
-  public record Rest(
-      int space, int database, @Nullable Set<Bytes> known, List<ColdCollection> collections) {
-    /// Closes the snapshots of its collections.
+  /// @param values of which memory has all but the content
+  public record Rest(int space, int database, @Nullable Set<Bytes> known, List<ColdValue> values) {
+    /// Closes the snapshots of its values.
     public void close() {
-      for (ColdCollection each : collections) {
+      for (ColdValue each : values) {
         if (each.paged != null) {
           each.paged.snapshot.close();
           each.paged.address.close();
@@ -67,11 +68,10 @@ public final class DigestSource implements AutoCloseable {
     }
   }
 
-  /// A collection whose elements are to be read without the lock.
+  /// A collection or string whose content is to be read without the lock.
   ///
   /// @param paged the collection, if it is in memory at least in part; the receiver closes it
-  public record ColdCollection(
-      Bytes key, RecordKind kind, long expiresAtMs, Bytes value, @Nullable Paged paged) {}
+  public record ColdValue(Bytes key, EntryRow entry, @Nullable Paged paged) {}
 
   /// The pages of a collection that are in memory, and where the others are.
   public record Paged(CollectionSnapshot snapshot, PageAddress address) {}
@@ -114,7 +114,7 @@ public final class DigestSource implements AutoCloseable {
       rests.forEach(Rest::close);
       throw e;
     }
-    rests.removeIf(rest -> rest.known == null && rest.collections.isEmpty());
+    rests.removeIf(rest -> rest.known == null && rest.values.isEmpty());
     rests.sort(Comparator.comparingInt(Rest::space));
     return rests;
   }
@@ -147,6 +147,13 @@ public final class DigestSource implements AutoCloseable {
     }
     long expiresAtMs = RecordDescriptor.expiresAtMs(record);
     RecordKind kind = RecordDescriptor.kind(record);
+    if (ColdString.is(record)) {
+      EntryRow entry =
+          EntryRow.ofChunks(
+              0, kind, expiresAtMs, ColdString.length(record), ColdString.chunksVersion(record));
+      rest.values.add(new ColdValue(Bytes.of(key), entry, null));
+      return;
+    }
     Paged paged = null;
     if (RecordDescriptor.isExpanded(record)) {
       CollectionValue collection = expanded(table, record);
@@ -165,8 +172,9 @@ public final class DigestSource implements AutoCloseable {
     }
     byte[] value = copy(RecordDescriptor.valueAddress(record), valueLength(record));
     if (kind.isExpanded()) {
-      rest.collections.add(
-          new ColdCollection(Bytes.of(key), kind, expiresAtMs, Bytes.of(value), paged));
+      rest.values.add(
+          new ColdValue(
+              Bytes.of(key), EntryRow.ofCollection(kind, expiresAtMs, Bytes.of(value)), paged));
     } else {
       add(rest.database, key, expiresAtMs, kind, value, digest);
     }

@@ -180,9 +180,8 @@ final class SlotDigester implements AutoCloseable {
         if (known != null) {
           addEntries(rest, known, rows);
         }
-        for (DigestSource.ColdCollection each : rest.collections()) {
-          EntryRow entry = EntryRow.ofCollection(each.kind(), each.expiresAtMs(), each.value());
-          inRows.add(new InRows(rest, range.slot(), each.key(), entry, each.paged()));
+        for (DigestSource.ColdValue each : rest.values()) {
+          inRows.add(new InRows(rest, range.slot(), each.key(), each.entry(), each.paged()));
         }
       }
       inRows.sort(

@@ -141,7 +141,8 @@ final class ReplayNeeds implements AutoCloseable {
     Replaced replaced = replaced(effect, table);
     if (replaced == Replaced.ANYTHING) {
       int departures = keyspace.departures().of(hash);
-      missing.add(new ColdKey(effect.space(), table.slot(), effect.key(), departures, true));
+      boolean withValue = EffectApplier.needsValue(effect);
+      missing.add(new ColdKey(effect.space(), table.slot(), effect.key(), departures, withValue));
     } else {
       ReplacedRecord.insert(
           table, key, length, hash, replaced, keyspace.accessClock().fresh(nowMs));

@@ -61,11 +61,6 @@ public record EntryRow(
     ByteBuffer.wrap(target, at + HEADER_BYTES, Integer.BYTES).putInt(length);
   }
 
-  /// Writes the version of a string's chunks behind its length.
-  public static void writeChunksVersion(byte[] target, int at, long version) {
-    ByteBuffer.wrap(target, at + CHUNKS_VERSION_AT, Long.BYTES).putLong(version);
-  }
-
   /// An expanded collection's row, made of what is known of it in memory.
   ///
   /// @param content what the row has behind its header
@@ -74,6 +69,18 @@ public record EntryRow(
     writeHeader(row, 0, 0, kind, expiresAtMs);
     System.arraycopy(content.array(), 0, row, HEADER_BYTES, content.length());
     return new EntryRow(0, kind, expiresAtMs, false, Bytes.of(row));
+  }
+
+  /// The row of a string whose chunks are stored under `chunksVersion`.
+  public static EntryRow ofChunks(
+      long version, RecordKind kind, long expiresAtMs, int length, long chunksVersion) {
+    byte[] row = new byte[CHUNKS_VERSION_AT + (chunksVersion == version ? 0 : Long.BYTES)];
+    writeHeader(row, 0, version, kind, expiresAtMs);
+    writePieces(row, 0, length);
+    if (chunksVersion != version) {
+      ByteBuffer.wrap(row).putLong(CHUNKS_VERSION_AT, chunksVersion);
+    }
+    return new EntryRow(version, kind, expiresAtMs, true, Bytes.of(row));
   }
 
   /// Reads a row, which stays in use; null if it is none.

@@ -69,6 +69,25 @@ public final class LoadedString implements AutoCloseable {
     return take();
   }
 
+  /// Takes the place of the [ColdString] in a cell.
+  public void complete(SlotTable table, int cell) {
+    if (!RecordDescriptor.isTimed(record)) {
+      addTimes();
+    }
+    ColdString.replace(table, cell, record);
+    RecordDescriptor.flag(takeFor(table), RecordDescriptor.VALUE_COLD, false);
+  }
+
+  /// Copies only a short string: see [RecordDescriptor#isAlwaysTimed].
+  private void addTimes() {
+    long old = record;
+    int keyLength = RecordDescriptor.keyLength(old);
+    record = RecordDescriptor.allocateTimed(RecordDescriptor.kind(old), keyLength, length);
+    Native.copy(
+        RecordDescriptor.keyAddress(old), RecordDescriptor.keyAddress(record), keyLength + length);
+    RecordDescriptor.free(old);
+  }
+
   private long take() {
     long taken = record;
     record = 0;

@@ -35,7 +35,7 @@ public final class RecordDescriptor {
   public static final int ROWS_CURRENT = 4;
 
   /// The collection itself, an expanded one, is only in the store. The value bytes are those of the
-  /// entry's row.
+  /// entry's row. For a string, see [ColdString].
   public static final int VALUE_COLD = 8;
 
   /// The checkpoint reads the value without the slot's lock: the record is neither reused nor
@@ -103,6 +103,14 @@ public final class RecordDescriptor {
       Native.putLong(times(record), expiry);
       Native.putLong(times(record) + Long.BYTES, listed);
     }
+  }
+
+  /// A new record with room for the two times, neither of which is set.
+  static long allocateTimed(RecordKind kind, int keyLength, int valueLength) {
+    long record = Native.allocate(allocationBytes(keyLength, valueLength, true));
+    initialize(record, kind, keyLength, valueLength, Long.MAX_VALUE, NO_EXPIRY);
+    expiresAtMs(record, NO_EXPIRY);
+    return record;
   }
 
   /// Whether a record must have room for the two times.
@@ -182,6 +190,12 @@ public final class RecordDescriptor {
   /// Where the two times lie, or would.
   private static long times(long record) {
     return record + HEADER_BYTES + (isWide(record) ? WIDENING_BYTES : 0);
+  }
+
+  /// Sets the two times of a record that has room for them.
+  static void times(long record, long expiresAtMs, long listedMs) {
+    Native.putLong(times(record), expiresAtMs);
+    Native.putLong(times(record) + Long.BYTES, listedMs);
   }
 
   /// Whether the record has room for the two times.

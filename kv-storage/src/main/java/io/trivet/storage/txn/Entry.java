@@ -5,6 +5,7 @@ import io.trivet.storage.effect.FrameKey;
 import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.table.ChunkedStrings;
+import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.DeletionVersions;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
@@ -258,15 +259,35 @@ public final class Entry implements FrameKey {
     return valueChanged && value != null && value.size() == 0;
   }
 
-  /// True if the key holds a collection that must be read from the store before it is used.
+  /// True if the key holds a value that must be read from the store before it is used.
   boolean isValueCold() {
     return record != 0 && RecordDescriptor.isFlagged(record, RecordDescriptor.VALUE_COLD);
   }
 
-  /// The key holds the collection again that the store still has: its rows have not been touched.
+  /// True if the record is a [ColdString].
+  boolean isColdString() {
+    return record != 0 && ColdString.is(record);
+  }
+
+  /// Finds the record again, which loading a string or a range of it replaces.
+  void refresh() {
+    record = table.record(cell());
+  }
+
+  /// The length of a string, in memory or not.
+  int stringLength() {
+    return isValueCold() ? ColdString.length(record) : valueLength();
+  }
+
+  /// The address of a string's bytes `[from, to)`, or 0 if they are not in memory.
+  long rangeAddress(int from, int to) {
+    return isValueCold() ? ColdString.find(record, from, to) : valueAddress() + from;
+  }
+
+  /// The key holds the value again that the store still has: its rows have not been touched.
   void leaveInStore() {
     RecordDescriptor.flag(record, RecordDescriptor.VALUE_COLD, true);
-    RecordDescriptor.flag(record, RecordDescriptor.ROWS_CURRENT, true);
+    RecordDescriptor.flag(record, RecordDescriptor.ROWS_CURRENT, kind().isExpanded());
   }
 
   /// The pages of its collection, if that is in memory and has some.
@@ -318,19 +339,26 @@ public final class Entry implements FrameKey {
 
   /// A copy of the value bytes `[from, to)`.
   Bytes valueBytes(int from, int to) {
+    long address = rangeAddress(from, to);
+    Invariant.check(address != 0, "a string is used that was not read", from, to);
     byte[] bytes = HeapStrings.allocate(to - from);
-    Native.copyOut(valueAddress() + from, bytes, 0, bytes.length);
+    Native.copyOut(address, bytes, 0, bytes.length);
     return Bytes.of(bytes);
   }
 
   /// Bytes of what a live key holds, about.
   long contentBytes() {
     ValueType type = kind().type();
-    return kind().isExpanded() && type != null ? value(type).contentBytes() : valueLength();
+    return kind().isExpanded() && type != null ? value(type).contentBytes() : stringLength();
   }
 
   /// Bytes of memory that the entry and its place in the table take, with all its pages.
   long memoryBytes() {
+    if (isColdString()) {
+      return Native.blockBytes(RecordDescriptor.allocationBytes(keyLength, stringLength(), true))
+          + Long.BYTES;
+    }
+
     long bytes = Native.blockBytes(RecordDescriptor.allocationBytes(record)) + Long.BYTES;
     ValueType type = kind().type();
     if (!kind().isExpanded() || type == null) {
@@ -366,6 +394,7 @@ public final class Entry implements FrameKey {
   private void chunkIfStored() {
     if (valueLength() >= StringChunks.LEAST_STRING_BYTES
         && kind().isString()
+        && !isValueCold()
         && !changed
         && !table.isDirty(cell())) {
       table.chunkedStrings().of(record);
@@ -610,6 +639,8 @@ public final class Entry implements FrameKey {
       RecordDescriptor.kind(record, RecordKind.STRING_RAW);
       RecordDescriptor.flag(record, RecordDescriptor.VALUE_COLD, false);
       RecordDescriptor.flag(record, RecordDescriptor.ROWS_CURRENT, false);
+    } else if (isValueCold()) {
+      RecordDescriptor.flag(record, RecordDescriptor.VALUE_COLD, false);
     }
   }
 

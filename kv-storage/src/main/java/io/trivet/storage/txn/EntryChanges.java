@@ -54,6 +54,7 @@ final class EntryChanges {
   void putRange(Entry entry, int offset, Bytes value) {
     if (entry.isLive()) {
       entry.requireString();
+      txn.lookup().requireWholeString(entry);
     }
     int end = Math.addExact(offset, value.length());
     if (!txn.isReplay()) {

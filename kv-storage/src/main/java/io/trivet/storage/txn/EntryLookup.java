@@ -9,6 +9,7 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.ReplacedRecord;
@@ -224,18 +225,46 @@ final class EntryLookup implements Keyspace.ReadCounts {
     }
   }
 
-  /// Makes sure that a collection is in memory if the key holds one. If a hash comes in only now,
-  /// this is the first look at its fields.
+  /// Makes sure that the value is in memory if the key holds one. If a hash comes in only now, this
+  /// is the first look at its fields.
   ///
   /// @throws ColdMissException if it must be read from the checkpoint store
   void requireValue(Entry entry) {
     if (entry.isValueCold()) {
       for (int reads = 0; entry.isValueCold(); reads++) {
-        read(entry, true, reads);
+        read(coldKey(entry, true), reads);
+        entry.refresh();
       }
       meet(entry);
     }
     meetUnmetFields(entry);
+  }
+
+  /// [#requireValue] if the key holds a string.
+  void requireWholeString(Entry entry) {
+    if (entry.isColdString()) {
+      requireValue(entry);
+    }
+  }
+
+  /// Makes sure that the bytes `[from, to)` of the key's string are in memory.
+  void requireRange(Entry entry, int from, int to) {
+    for (int reads = 0; entry.rangeAddress(from, to) == 0; reads++) {
+      if (from < to && ColdString.accepts(entry.record(), from, to)) {
+        read(coldKey(entry, false).withRange(new ColdKey.Range(from, to)), reads);
+        entry.refresh();
+      } else {
+        requireValue(entry);
+      }
+    }
+  }
+
+  /// Loads what a change of the expiry needs. Below peer version 3 the next checkpoint rewrites all
+  /// chunks of a string (ADR 0078).
+  void requireForExpiry(Entry entry) {
+    if (entry.isColdString() && keyspace.hasOlderPeers()) {
+      requireValue(entry);
+    }
   }
 
   /// [KeyspaceTxn#raiseMisses].
@@ -320,7 +349,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
     txn.observe(space.assignedSequence());
     for (int reads = 0; entry.record() == 0 && !table.isComplete(); reads++) {
       entry.missed();
-      read(entry, withValue, reads);
+      read(coldKey(entry, withValue), reads);
       entry.bind(table, key, keyLength, hash);
     }
     if (entry.record() == 0) {
@@ -336,7 +365,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
 
   private Entry again(Entry entry, boolean withValue) {
     if (entry.isMissed()) {
-      throw miss(entry, withValue);
+      throw new ColdMissException(coldKey(entry, withValue));
     }
     changes.settle(entry);
     return entry;
@@ -345,20 +374,15 @@ final class EntryLookup implements Keyspace.ReadCounts {
   /// Has a key read from the store, which only a lasting transaction can wait for.
   ///
   /// @param readsBefore that did not bring it in, because entries left memory meanwhile
-  private void read(Entry entry, boolean withValue, int readsBefore) {
-    ColdMissException miss = miss(entry, withValue);
-    if (!txn.isLasting()
-        || readsBefore == MOST_READS
-        || !keyspace.coldKeys().loadHeld(miss.keys().getFirst())) {
-      throw miss;
+  private void read(ColdKey key, int readsBefore) {
+    if (!txn.isLasting() || readsBefore == MOST_READS || !keyspace.coldKeys().loadHeld(key)) {
+      throw new ColdMissException(key);
     }
   }
 
-  private ColdMissException miss(Entry entry, boolean withValue) {
+  private ColdKey coldKey(Entry entry, boolean withValue) {
     int departures = keyspace.departures().of(entry.hash());
-    int slot = entry.table().slot();
-    return new ColdMissException(
-        new ColdKey(entry.space(), slot, entry.key(), departures, withValue));
+    return new ColdKey(entry.space(), entry.table().slot(), entry.key(), departures, withValue);
   }
 
   /// Expires what is due of a live key.

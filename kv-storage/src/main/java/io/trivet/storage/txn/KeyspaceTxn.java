@@ -7,6 +7,7 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.log.LogAppender;
+import io.trivet.storage.memory.Native;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.table.KeyArena;
@@ -215,13 +216,13 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
     lookup.whole(key);
   }
 
-  /// Makes sure that everything about the key is known but the elements of a large collection.
-  /// Enough to tell whether it exists, its type and when it expires, to change that, to delete it
-  /// and to put another value in its place.
+  /// Makes sure that everything about the key is known but the content of a large value. Enough to
+  /// tell whether it exists, its type and when it expires, to change that, to delete it and to put
+  /// another value in its place.
   ///
   /// @throws ColdMissException if the checkpoint store must be asked
   public void requireKnown(Bytes key) {
-    lookup.entry(key);
+    lookup.requireForExpiry(lookup.entry(key));
   }
 
   /// [#requireResident(Bytes)] for many keys.
@@ -278,6 +279,7 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
       changes.delete(entry);
       return;
     }
+    lookup.requireForExpiry(entry);
     changes.expireAt(entry, expiresAtMs);
   }
 
@@ -312,7 +314,8 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
 
   /// Bytes of memory that an existing key takes.
   public long memoryBytes(Bytes key) {
-    return lookup.whole(key).memoryBytes();
+    Entry entry = lookup.entry(key);
+    return (entry.kind().isString() ? entry : lookup.whole(key)).memoryBytes();
   }
 
   // Strings
@@ -322,6 +325,7 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
   /// @throws WrongTypeException if the key holds something else
   public @Nullable Bytes string(Bytes key) {
     Entry entry = lookup.entry(key);
+    lookup.requireWholeString(entry);
     if (!read(entry)) {
       return null;
     }
@@ -336,14 +340,30 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
       return 0;
     }
     entry.requireString();
-    return entry.valueLength();
+    return entry.stringLength();
   }
 
   /// The bytes `[from, to)` of the string at an existing key.
   public Bytes stringRange(Bytes key, int from, int to) {
     Entry entry = lookup.entry(key);
     entry.requireString();
+    lookup.requireRange(entry, from, to);
     return entry.valueBytes(from, to);
+  }
+
+  /// One byte of the string at a key; 0 beyond its end, or if the key is absent.
+  ///
+  /// @throws WrongTypeException if the key holds something else
+  public byte stringByte(Bytes key, int index) {
+    Entry entry = lookup.entry(key);
+    boolean isInside = entry.kind().isString() && index < entry.stringLength();
+    if (isInside) {
+      lookup.requireRange(entry, index, index + 1);
+    }
+    if (read(entry)) {
+      entry.requireString();
+    }
+    return isInside ? Native.getByte(entry.rangeAddress(index, index + 1)) : 0;
   }
 
   /// The key holds this string from now on, whatever it held, until `expiresAtMs` or for ever.
@@ -467,6 +487,7 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
   }
 
   private boolean findString(Entry entry) {
+    lookup.requireWholeString(entry);
     if (current != entry) { // storing a reference costs the collector's fence
       current = entry;
     }

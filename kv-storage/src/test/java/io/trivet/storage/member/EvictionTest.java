@@ -15,6 +15,7 @@ import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.page.RowSnapshot;
 import io.trivet.storage.store.BlockCache;
+import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.RocksOptions;
 import io.trivet.storage.table.Loan;
 import io.trivet.storage.time.SettableClock;
@@ -296,6 +297,9 @@ class EvictionTest {
 
   /// Takes entries and does nothing with them.
   private static final class Deaf implements DirtySink {
+    @Override
+    public void putChunked(Place place, EntryRow entry) {}
+
     @Override
     public void copyRows(Place place, RowLocation from, RowLocation to, Stream<byte[]> names) {}
 

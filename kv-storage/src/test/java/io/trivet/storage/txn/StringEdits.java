@@ -1,5 +1,7 @@
 package io.trivet.storage.txn;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
@@ -8,6 +10,7 @@ import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /// Small edits of two long-lived strings, which checkpoints write in place: ranges, appends and
@@ -35,13 +38,20 @@ final class StringEdits {
   long step(OwnedTxn txn, KeyspaceModel model, Workload.Loader loader, long nowMs)
       throws IOException {
     Bytes key = KEYS.get(random.nextInt(KEYS.size()));
+    boolean isPreloaded = random.nextInt(3) == 0;
+    long seed = random.nextLong();
     while (true) {
       txn.begin(0, nowMs);
       txn.lock(Slot.of(key.array()));
       List<ColdKey> missed;
       try {
-        txn.requireResident(key);
-        editOrRollBack(txn, model, key, nowMs);
+        if (isPreloaded) {
+          txn.requireResident(key);
+        } else {
+          txn.requireKnown(key);
+        }
+        new StringEdits(new SplittableRandom(seed), mostBytes)
+            .editOrRollBack(txn, model, key, nowMs);
         return txn.commit();
       } catch (ColdMissException e) {
         txn.commit();
@@ -57,11 +67,28 @@ final class StringEdits {
     KeyspaceModel before = model.copy();
     txn.keepUndo();
     for (int edits = random.nextBoolean() ? 1 : 1 + random.nextInt(8); edits > 0; edits--) {
-      edit(txn, model, key, nowMs);
+      try {
+        checkRange(txn, model, key);
+        edit(txn, model, key, nowMs);
+      } catch (ColdMissException e) {
+        txn.takeBack();
+        model.become(before);
+        throw e;
+      }
     }
     if (random.nextInt(8) == 0) {
       txn.breakOff(new FrameTooLargeException(1, 1));
       model.become(before);
+    }
+  }
+
+  private void checkRange(OwnedTxn txn, KeyspaceModel model, Bytes key) {
+    KeyspaceModel.Held held = model.get(0, key);
+    if (held != null && held.value() instanceof Bytes value && random.nextBoolean()) {
+      int from = random.nextInt(value.length());
+      int to = Math.min(value.length(), from + 1 + random.nextInt(MOST_EDIT_BYTES));
+      assertThat(txn.stringLength(key)).isEqualTo(value.length());
+      assertThat(txn.stringRange(key, from, to)).isEqualTo(value.slice(from, to));
     }
   }
 
@@ -78,13 +105,13 @@ final class StringEdits {
     } else if (choice < 2) {
       txn.putString(key, Bytes.of(added));
       model.put(0, key, Bytes.of(added), 0);
-    } else if (choice < 20) {
+    } else if (choice < 35) {
       long expiresAtMs = random.nextBoolean() ? 0 : nowMs + 1_000_000 + random.nextInt(1000);
       txn.expireAt(key, expiresAtMs);
       model.put(0, key, held.value(), expiresAtMs);
     } else {
       int length = ((Bytes) held.value()).length();
-      int offset = choice < 35 ? length : random.nextInt(mostBytes);
+      int offset = choice < 50 ? length : random.nextInt(mostBytes);
       write(txn, model, key, Math.min(offset, mostBytes - added.length), added);
     }
   }

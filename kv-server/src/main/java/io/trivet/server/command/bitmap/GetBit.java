@@ -12,7 +12,6 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.memory.Native;
 import io.trivet.storage.txn.KeyspaceTxn;
 
 /// GETBIT: one bit of the string at a key.
@@ -35,11 +34,7 @@ public final class GetBit {
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
     long bit = call.get(OFFSET);
-    boolean isSet =
-        txn.findString(call.get(KEY))
-            && BitOffset.byteIndex(bit) < txn.valueLength()
-            && (Native.getByte(txn.valueAddress() + BitOffset.byteIndex(bit)) & BitOffset.mask(bit))
-                != 0;
-    return Reply.oneIf(isSet);
+    byte found = txn.stringByte(call.get(KEY), BitOffset.byteIndex(bit));
+    return Reply.oneIf((found & BitOffset.mask(bit)) != 0);
   }
 }

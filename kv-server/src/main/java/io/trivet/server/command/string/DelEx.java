@@ -50,7 +50,7 @@ final class DelEx {
           .mistake(DelEx::mistake)
           .variableFlags(
               request -> (request.count() > 2 ? RW.bit() | ACCESS.bit() : RM.bit()) | DELETE.bit())
-          .entryHandler(DelEx::deleteIfMet);
+          .handler(DelEx::deleteIfMet);
 
   static final CommandSpec DELIFEQ =
       CommandSpec.named("DELIFEQ")
@@ -60,7 +60,7 @@ final class DelEx {
           .complexity("O(N), N being the length of the string")
           .flags(WRITE, FAST)
           .arguments(COMPARED_KEY, VALUE)
-          .entryHandler(DelEx::deleteIfEqual);
+          .handler(DelEx::deleteIfEqual);
 
   private DelEx() {}
 

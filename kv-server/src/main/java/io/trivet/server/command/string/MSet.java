@@ -48,7 +48,7 @@ public final class MSet {
           .flags(WRITE, DENY_OOM)
           .arguments(PAIRS)
           .acrossShards(SPLIT)
-          .handler(MSet::putAll);
+          .entryHandler(MSet::putAll);
 
   /// The declaration of MSETNX.
   public static final CommandSpec MSETNX =
@@ -60,7 +60,7 @@ public final class MSet {
           .flags(WRITE, DENY_OOM)
           .arguments(NEW_PAIRS)
           .acrossShards(new ShardStrategy.Compose(MSet::composeIfNew))
-          .handler(MSet::putAllIfNew);
+          .entryHandler(MSet::putAllIfNew);
 
   private MSet() {}
 

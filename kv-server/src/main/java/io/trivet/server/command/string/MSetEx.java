@@ -50,7 +50,7 @@ final class MSetEx {
           .arguments(NUMKEYS, PAIRS, CONDITION, Expiration.OR_KEEPTTL)
           .indivisibleWith(CONDITION)
           .acrossShards(new ShardStrategy.Compose(MSetEx::compose))
-          .handler(MSetEx::execute);
+          .entryHandler(MSetEx::execute);
 
   private MSetEx() {}
 

@@ -36,7 +36,7 @@ public final class SetEx {
           .deprecated("2.6.12", "`SET` with the `EX` argument")
           .flags(WRITE, DENY_OOM)
           .arguments(KEY, SECONDS, VALUE)
-          .handler((Call call, KeyspaceTxn txn) ->
+          .entryHandler((Call call, KeyspaceTxn txn) ->
               put(call, txn, Expiration.milliseconds(call.get(SECONDS), call)));
 
   /// The declaration of PSETEX.
@@ -49,7 +49,7 @@ public final class SetEx {
           .deprecated("2.6.12", "`SET` with the `PX` argument")
           .flags(WRITE, DENY_OOM)
           .arguments(KEY, MILLISECONDS, VALUE)
-          .handler((Call call, KeyspaceTxn txn) -> put(call, txn, call.get(MILLISECONDS)));
+          .entryHandler((Call call, KeyspaceTxn txn) -> put(call, txn, call.get(MILLISECONDS)));
 
   private SetEx() {}
 

@@ -33,7 +33,7 @@ public final class SetNx {
           .deprecated("2.6.12", "`SET` with the `NX` argument")
           .flags(WRITE, DENY_OOM, FAST)
           .arguments(KEY, VALUE)
-          .handler(SetNx::execute);
+          .entryHandler(SetNx::execute);
 
   private SetNx() {}
 

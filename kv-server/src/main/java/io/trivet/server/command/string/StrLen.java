@@ -25,7 +25,7 @@ public final class StrLen {
           .complexity("O(1)")
           .flags(READONLY, FAST)
           .arguments(KEY)
-          .handler(StrLen::execute);
+          .entryHandler(StrLen::execute);
 
   private StrLen() {}
 
