@@ -6,6 +6,7 @@ import io.trivet.it.cluster.ProcessCluster;
 import io.trivet.it.group.Patience;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("corruption")
 final class CorruptionSweepIT {
   private static final int TRIALS = Integer.getInteger("trivet.corruption.trials", 50);
-  private static final int FIRST = Integer.getInteger("trivet.corruption.first", 0);
+  private static final int FIRST =
+      Integer.getInteger(
+          "trivet.corruption.first",
+          TestSeeds.rotation() + Integer.getInteger("trivet.part", 0) * TRIALS);
   private static final String APPENDFSYNC =
       System.getProperty("trivet.corruption.appendfsync", "everysec");
 

@@ -7,6 +7,7 @@ import io.trivet.cli.ingest.Shards;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("servers")
 final class ClusterImportTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 1);
+  private static final TestSeeds SEEDS = TestSeeds.required(1);
 
   @TempDir private static Path shared;
   private static Server cluster;
@@ -53,7 +54,7 @@ final class ClusterImportTest {
 
   @Test
   void commandsThatSpanShardsHaveTheirEffectOnceHoweverOftenItCrashes() throws IOException {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (long seed : SEEDS) {
       Path data = folder.resolve("redis" + seed);
       try (Server redis = Server.redis(data, "--appendonly", "yes")) {
         Traffic traffic = new Traffic(seed);

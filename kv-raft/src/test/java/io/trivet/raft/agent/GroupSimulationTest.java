@@ -3,6 +3,7 @@ package io.trivet.raft.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.testing.TestSeeds;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,23 +16,21 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 ///
 /// `-Dtrivet.seeds=N` runs more of them, `-Dtrivet.seed=S` that one alone.
 final class GroupSimulationTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 60);
-  private static final int SEEDS_TO_CONVICT = Integer.getInteger("trivet.seeds", 400);
+  private static final TestSeeds SEEDS = TestSeeds.required(60);
+  private static final int SEEDS_TO_CONVICT = 400;
 
   @Test
   void losesNothingAndServesAgain() {
-    Long only = Long.getLong("trivet.seed");
     long answers = 0;
     long forces = 0;
-    for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
+    for (long seed : SEEDS) {
       SimGroup group = run(seed, Plant.NONE);
       answers += group.observer.acknowledgements();
       forces += group.observer.forces();
     }
-    System.out.printf(
-        "%,d seeds, %,d answers, %,d epochs forced%n", only == null ? SEEDS : 1, answers, forces);
+    System.out.printf("%,d answers, %,d epochs forced%n", answers, forces);
     assertThat(answers).isPositive();
-    if (only == null) {
+    if (!TestSeeds.isReplay()) {
       assertThat(forces).isPositive();
     }
   }
@@ -39,13 +38,12 @@ final class GroupSimulationTest {
   /// I38: power cuts of both machines, and corruption of both logs, among all other faults.
   @Test
   void resumesFromTheMostCompleteCopy() {
-    Long only = Long.getLong("trivet.seed");
     long resumes = 0;
-    for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
+    for (long seed : SEEDS) {
       resumes += run(seed, Plant.NONE, SimGroup::runWithOutages).observer.resumes();
     }
-    System.out.printf("%,d seeds, %,d epochs resumed%n", only == null ? SEEDS : 1, resumes);
-    if (only == null) {
+    System.out.printf("%,d epochs resumed%n", resumes);
+    if (!TestSeeds.isReplay()) {
       assertThat(resumes).isPositive();
     }
   }
@@ -66,8 +64,7 @@ final class GroupSimulationTest {
   @Tag("simulations")
   @Test
   void slowDisksCostNobodyTheRole() {
-    Long only = Long.getLong("trivet.seed");
-    for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
+    for (long seed : SEEDS) {
       long syncNs = (1 + seed * 37 % 200) * SimWorld.MS; // a few seeds span the range
       run(seed, Plant.NONE, group -> group.runCalmly(syncNs));
     }

@@ -6,6 +6,7 @@ import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Roster;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.SimCluster.Event;
+import io.trivet.testing.TestSeeds;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -20,20 +21,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 ///
 /// `-Dtrivet.seeds=N` runs more seeds, `-Dtrivet.seed=S` that one alone.
 final class ShardSimulationTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 12);
+  private static final TestSeeds SEEDS = TestSeeds.required(12);
   private static final int SEEDS_TO_CONVICT = 10;
 
   @Test
   void losesNothingAndConverges() {
-    Long only = Long.getLong("trivet.seed");
     Map<Event, Integer> seeds = new EnumMap<>(Event.class);
-    for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
+    int runs = 0;
+    for (long seed : SEEDS) {
+      runs++;
       run(seed).events.forEach(event -> seeds.merge(event, 1, Integer::sum));
     }
-    System.out.printf("%,d seeds, of which %s%n", only == null ? SEEDS : 1, seeds);
-    if (only == null) {
+    System.out.printf("%,d seeds, of which %s%n", runs, seeds);
+    if (!TestSeeds.isReplay()) {
       assertThat(seeds).containsKeys(Event.MOVED, Event.MOVE_CANCELLED, Event.SPLIT);
-      assertThat(seeds.get(Event.CONVERGED)).isGreaterThan(SEEDS / 2);
+      assertThat(seeds.get(Event.CONVERGED)).isGreaterThan(runs / 2);
     }
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.testing.TestSeeds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// `-Dtrivet.seeds=N` runs more histories.
 final class MapLeaderTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 10);
+  private static final TestSeeds SEEDS = TestSeeds.required(10);
 
   @Test
   void oneNodeGrowsToFiveWithSixShardsAndShrinksToThreeNewOnes() throws PlacementException {
@@ -86,7 +87,7 @@ final class MapLeaderTest {
   @Tag("simulations")
   @Test
   void convergesAfterRandomRequestsCancellationsAndOutages() throws Exception {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (long seed : SEEDS) {
       try {
         runHistory(seed);
       } catch (AssertionError | RuntimeException e) {
@@ -96,7 +97,7 @@ final class MapLeaderTest {
   }
 
   /// One node is down at a time, but the next may fail before the repairs have ended.
-  private static void runHistory(int seed) throws Exception {
+  private static void runHistory(long seed) throws Exception {
     Random random = new Random(seed * 7919L);
     List<String> zones = seed % 2 == 0 ? List.of("") : List.of("a", "b", "c", "d");
     String[] first = new String[5];

@@ -3,6 +3,7 @@ package io.trivet.raft.map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.NodeId;
+import io.trivet.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /// `-Dtrivet.seeds=N` tries more layouts.
 final class RebalanceTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 40);
+  private static final TestSeeds SEEDS = TestSeeds.required(40);
 
   /// In the brute-force search, evenness counts before any number of moves.
   private static final int UNEVEN = 100;
@@ -22,7 +23,9 @@ final class RebalanceTest {
   @Test
   void isAsEvenAsPossibleWithTheFewestTransfersAndFailovers() throws PlacementException {
     int withMoves = 0;
-    for (int seed = 0; seed < SEEDS; seed++) {
+    int runs = 0;
+    for (long seed : SEEDS) {
+      runs++;
       SimCluster cluster = new SimCluster(randomLayout(new Random(seed)), seed);
       ClusterMap before = cluster.map;
       PlanResult result = cluster.planner().rebalance();
@@ -45,7 +48,7 @@ final class RebalanceTest {
           .isEqualTo(bestPrimaries(before, cluster.map, 0, new int[before.nodes().size()]));
       assertThat(cluster.planner().rebalance()).isInstanceOf(PlanResult.Unchanged.class);
     }
-    assertThat(withMoves).isGreaterThan(SEEDS / 2);
+    assertThat(withMoves).isGreaterThan(runs / 2);
   }
 
   /// In format 1, as an upgraded cluster has it.

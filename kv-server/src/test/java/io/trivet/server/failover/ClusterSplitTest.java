@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.server.failover.SimSplits.Moment;
 import io.trivet.server.failover.SimSplits.Stage;
+import io.trivet.testing.TestSeeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -15,12 +16,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// E10).
 @ExtendWith(SimSeeds.class)
 final class ClusterSplitTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 1);
+  private static final TestSeeds SEEDS = TestSeeds.required(1);
 
   /// The seed chooses the machine, which has the parent's primary or its standby.
   @Test
   void splitsSurviveAPowerCutAtEveryStage() {
-    SimScene.seeds(SEEDS)
+    SEEDS.stream()
         .forEach(seed -> {
           SimulatedCluster cluster = SimulatedCluster.ofOneShard(seed, SimPlant.NONE);
           SimMachine victim = cluster.groups.getFirst().holders().get((int) (seed % 2)).machine;
@@ -49,7 +50,7 @@ final class ClusterSplitTest {
   @Tag("simulations")
   @Test
   void splitsConvergeUnderFaultsAndCancellations() {
-    SimScene.seeds(SEEDS)
+    SEEDS.stream()
         .forEach(seed -> {
           SimulatedCluster cluster = SimulatedCluster.ofOneShard(seed, SimPlant.NONE);
           SimSplits splits =

@@ -13,6 +13,7 @@ import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.VerifyControl;
 import io.trivet.storage.log.GroupLog;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +29,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Simulated groups of one and of three copies (I7, I25, I37).
 @ExtendWith(SimSeeds.class)
 final class CopiesTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 2);
+  private static final TestSeeds SEEDS = TestSeeds.required(2);
 
   /// [SimWatch] checks at each answer that a sole copy has synced the write.
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void losesNothingAndServesAgain(int copies) {
-    assertThat(SimScene.seeds(SEEDS).map(seed -> answers(seed, copies)).sum()).isPositive();
+    assertThat(SEEDS.stream().map(seed -> answers(seed, copies)).sum()).isPositive();
   }
 
   @Test

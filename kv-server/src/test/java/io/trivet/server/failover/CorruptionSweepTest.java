@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.trivet.testing.TestSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// I37).
 ///
 /// By default each kind of file meets each corruption in one of the start orders.
-/// `-Dtrivet.corruption.trials=N` runs the first N trials, which cycle through all combinations.
+/// `-Dtrivet.seeds=N` also runs the first N trials, which cycle through all combinations.
 @ExtendWith(SimSeeds.class)
 @Tag("simulations")
 final class CorruptionSweepTest {
@@ -30,12 +31,11 @@ final class CorruptionSweepTest {
 
   @Test
   void losesNothingAndRegainsRedundancyWithoutAnOperator() {
-    Long only = Long.getLong("trivet.seed");
-    LongStream all = LongStream.concat(trials(), LongStream.of(REGRESSIONS));
-    long[] seeds = only == null ? all.distinct().toArray() : new long[] {only};
     List<String> failures = new ArrayList<>();
+    long trials = 0;
     long setAside = 0;
-    for (long seed : seeds) {
+    for (long seed : seeds()) {
+      trials++;
       try {
         setAside += run(seed, SimPlant.NONE);
       } catch (AssertionError e) {
@@ -43,17 +43,17 @@ final class CorruptionSweepTest {
       }
     }
     assertThat(String.join("\n", failures)).isEmpty();
-    System.out.printf("%,d trials, %,d copies set aside%n", seeds.length, setAside);
-    assertThat(only != null || setAside > 0).isTrue();
+    System.out.printf("%,d trials, %,d copies set aside%n", trials, setAside);
+    assertThat(TestSeeds.isReplay() || setAside > 0).isTrue();
   }
 
-  /// The default stride has no factor in common with the number of pairs of file and corruption.
-  private static LongStream trials() {
-    Long trials = Long.getLong("trivet.corruption.trials");
+  /// The stride has no factor in common with the number of pairs of file and corruption.
+  private static TestSeeds seeds() {
     int stride = CorruptionTrial.Order.values().length;
-    return trials == null
-        ? LongStream.iterate(0, seed -> seed < CorruptionTrial.COMBINATIONS, seed -> seed + stride)
-        : LongStream.range(0, trials);
+    LongStream sample =
+        LongStream.iterate(0, seed -> seed < CorruptionTrial.COMBINATIONS, seed -> seed + stride);
+    return TestSeeds.required(0)
+        .withRegressions(LongStream.concat(LongStream.of(REGRESSIONS), sample).toArray());
   }
 
   /// The logs reach back to the start here, so each copy can be rebuilt from the other's log.

@@ -4,6 +4,7 @@ import static io.trivet.raft.agent.SimWorld.MS;
 
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.ServingState;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;
@@ -13,13 +14,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// What the members of a group without a cluster do when only their clients reach them.
 @ExtendWith(SimSeeds.class)
 final class CutOffMembersTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 3);
+  private static final TestSeeds SEEDS = TestSeeds.required(3);
 
   @Test
   void primarySendsItsClientsAwayAndStandbySaysThatItHearsNone() {
-    long first = Long.getLong("trivet.seed", 0);
-    long end = Long.getLong("trivet.seed") == null ? SEEDS : first + 1;
-    for (long seed = first; seed < end; seed++) {
+    for (long seed : SEEDS) {
       Simulation simulation = Simulation.ofGroup(seed, SimPlant.NONE);
       SimSeeds.run(
           CutOffMembersTest.class,

@@ -11,6 +11,7 @@ import io.trivet.raft.Presence;
 import io.trivet.raft.WritePolicy;
 import io.trivet.server.failover.Drain.Outcome;
 import io.trivet.server.view.ServingState;
+import io.trivet.testing.TestSeeds;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SimSeeds.class)
 @Tag("simulations")
 final class DrainTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 2);
+  private static final TestSeeds SEEDS = TestSeeds.required(2);
   private static final int TIMEOUT_MS = 10_000;
 
   @Test
@@ -108,9 +109,7 @@ final class DrainTest {
   }
 
   private static void inGroups(int minInSync, Consumer<Scene> test) {
-    long first = Long.getLong("trivet.seed", 0);
-    long end = Long.getLong("trivet.seed") == null ? SEEDS : first + 1;
-    for (long seed = first; seed < end; seed++) {
+    for (long seed : SEEDS) {
       Simulation simulation = Simulation.ofGroup(seed, SimPlant.NONE);
       SimSeeds.run(
           DrainTest.class,

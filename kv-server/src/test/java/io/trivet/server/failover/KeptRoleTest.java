@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import static io.trivet.raft.agent.SimWorld.MS;
 
 import io.trivet.server.view.ServingState;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SimSeeds.class)
 @Tag("simulations")
 final class KeptRoleTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 6);
+  private static final TestSeeds SEEDS = TestSeeds.required(6);
 
   /// What happens to a standby that is in sync with its primary.
   private interface Trouble {
@@ -56,9 +57,7 @@ final class KeptRoleTest {
   }
 
   private static void outlives(Trouble trouble) {
-    long first = Long.getLong("trivet.seed", 0);
-    long end = Long.getLong("trivet.seed") == null ? SEEDS : first + 1;
-    for (long seed = first; seed < end; seed++) {
+    for (long seed : SEEDS) {
       Simulation simulation = Simulation.ofGroup(seed, SimPlant.NONE);
       SimSeeds.run(
           KeptRoleTest.class,

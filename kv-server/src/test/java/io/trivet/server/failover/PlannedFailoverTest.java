@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import static io.trivet.raft.agent.SimWorld.MS;
 
 import io.trivet.server.view.FailoverControl;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -11,13 +12,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// A hand-over comes to its end under load.
 @ExtendWith(SimSeeds.class)
 final class PlannedFailoverTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 3);
+  private static final TestSeeds SEEDS = TestSeeds.required(3);
 
   @Test
   void readsThatKeepMeetingExpiredKeysDoNotHoldItUp() {
-    long first = Long.getLong("trivet.seed", 0);
-    long end = Long.getLong("trivet.seed") == null ? SEEDS : first + 1;
-    for (long seed = first; seed < end; seed++) {
+    for (long seed : SEEDS) {
       Simulation simulation = Simulation.ofGroup(seed, SimPlant.NONE);
       SimSeeds.run(
           PlannedFailoverTest.class,

@@ -7,6 +7,7 @@ import io.trivet.server.replication.Transfers;
 import io.trivet.storage.image.PinnedImage;
 import io.trivet.storage.image.SpooledLog;
 import io.trivet.storage.log.GroupLog;
+import io.trivet.testing.TestSeeds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// Full resyncs over the real link in a simulated group, under writes (I14, I36, I37).
 @ExtendWith(SimSeeds.class)
 final class ResyncTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 2);
+  private static final TestSeeds SEEDS = TestSeeds.required(2);
 
   @Test
   void twoStandbysAreResyncedOneAfterTheOther() {
@@ -77,9 +78,9 @@ final class ResyncTest {
 
   @Test
   void losesNothingWhereTransfersMeetRandomFaults() {
-    long spools = SimScene.seeds(SEEDS).map(ResyncTest::runWithFaults).sum();
+    long spools = SEEDS.stream().map(ResyncTest::runWithFaults).sum();
 
-    assertThat(Long.getLong("trivet.seed") != null || spools > 0).isTrue();
+    assertThat(TestSeeds.isReplay() || spools > 0).isTrue();
   }
 
   /// Tells how many images were installed with a spool.

@@ -10,17 +10,17 @@ import io.trivet.server.replication.TransferProgress;
 import io.trivet.server.replication.Transfers;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.storage.log.GroupLog;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 
 /// A simulated group under writes whose only faults are those that a test brings about. It prunes
 /// its logs and transfers images, and its quorum loses nothing.
 final class SimScene {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 1);
+  private static final TestSeeds SEEDS = TestSeeds.required(1);
 
   final Simulation simulation;
   final SimulatedGroup group;
@@ -36,12 +36,6 @@ final class SimScene {
     this.group = simulation.group();
   }
 
-  /// The seeds to run, as [SimSeeds] describes.
-  static LongStream seeds(int count) {
-    Long only = Long.getLong("trivet.seed");
-    return only == null ? LongStream.range(0, count) : LongStream.of(only);
-  }
-
   /// Plays a script for each seed. Afterwards all copies must converge.
   static void play(Class<?> test, int copies, Script script) {
     play(test, copies, _ -> {}, script);
@@ -49,7 +43,7 @@ final class SimScene {
 
   /// The same with a group that is set up further before it starts.
   static void play(Class<?> test, int copies, Consumer<SimulatedGroup> setUp, Script script) {
-    seeds(SEEDS)
+    SEEDS.stream()
         .forEach(seed ->
             SimSeeds.run(
                 test,

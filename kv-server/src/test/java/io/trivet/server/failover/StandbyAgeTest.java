@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import static io.trivet.raft.agent.SimWorld.MS;
 
 import io.trivet.server.view.ServingState;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;
@@ -14,14 +15,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SimSeeds.class)
 @Tag("simulations")
 final class StandbyAgeTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 10);
+  private static final TestSeeds SEEDS = TestSeeds.required(10);
 
   /// Its disk has not compared the logs yet, or an image is on its way.
   @Test
   void standbyThatHearsThePrimaryAndTakesNothingFromItGrowsOld() {
-    long first = Long.getLong("trivet.seed", 0);
-    long end = Long.getLong("trivet.seed") == null ? SEEDS : first + 1;
-    for (long seed = first; seed < end; seed++) {
+    for (long seed : SEEDS) {
       Simulation simulation = Simulation.ofGroup(seed, SimPlant.NONE);
       SimSeeds.run(
           StandbyAgeTest.class,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.WritePolicy;
+import io.trivet.testing.TestSeeds;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// (T7, T9, T11, T12). No write but those of the commit protocol waits for an fsync.
 @ExtendWith(SimSeeds.class)
 final class StoredTransactionsTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 1);
+  private static final TestSeeds SEEDS = TestSeeds.required(1);
 
   /// Prepare, decision, finish, the writer's empty frame, and the deletion of the decision.
   private static final int FRAMES = 5;
@@ -44,7 +45,7 @@ final class StoredTransactionsTest {
   @ParameterizedTest
   @EnumSource
   void transactionStaysWholeWithAFaultAtEachFrame(WritePolicy writes) {
-    SimScene.seeds(SEEDS)
+    SEEDS.stream()
         .forEach(
             seed -> play(new SimLedgers(seed, SimPlant.NONE), seed, each -> sweep(each, writes)));
   }
@@ -67,7 +68,7 @@ final class StoredTransactionsTest {
   @ParameterizedTest
   @EnumSource
   void concurrentTransactionsStayWhole(WritePolicy writes) {
-    SimScene.seeds(SEEDS)
+    SEEDS.stream()
         .forEach(seed ->
             play(
                 new SimLedgers(seed, SimPlant.NONE),
@@ -79,7 +80,7 @@ final class StoredTransactionsTest {
   @Test
   void transactionsStayWholeWithoutPersistenceWhileOneCopyStaysUp() {
     List<Fault> faults = List.of(Fault.KILL, Fault.KILL, Fault.HAND_OVER, Fault.ISOLATE);
-    SimScene.seeds(SEEDS)
+    SEEDS.stream()
         .forEach(seed -> {
           SimLedgers ledgers = new SimLedgers(seed, SimPlant.NONE);
           ledgers.groups.forEach(SimulatedGroup::dropPersistence);

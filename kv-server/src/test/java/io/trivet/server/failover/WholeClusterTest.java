@@ -4,6 +4,7 @@ import static io.trivet.raft.agent.SimWorld.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.agent.SimQuorum;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
@@ -18,19 +19,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// E12).
 @ExtendWith(SimSeeds.class)
 final class WholeClusterTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 2);
+  private static final TestSeeds SEEDS = TestSeeds.required(2);
   private static final int SEEDS_TO_CONVICT = 100;
 
   @Test
   void shardsServeAndClientsArrive() {
-    long first = Long.getLong("trivet.seed", 0);
-    long end = Long.getLong("trivet.seed") == null ? SEEDS : first + 1;
     long answers = 0;
     long redirections = 0;
     long versions = 0;
     long recovered = 0;
     long lostDisks = 0;
-    for (long seed = first; seed < end; seed++) {
+    long runs = 0;
+    for (long seed : SEEDS) {
+      runs++;
       SimulatedCluster cluster = run(seed, SimPlant.NONE);
       answers += cluster.groups.stream().mapToLong(group -> group.watch.answers()).sum();
       redirections += cluster.watch.redirections();
@@ -41,20 +42,18 @@ final class WholeClusterTest {
     System.out.printf(
         "%,d seeds, %,d answers, %,d redirections, %,d maps, %,d lost disks, %,d shards"
             + " recovered%n",
-        end - first, answers, redirections, versions, lostDisks, recovered);
+        runs, answers, redirections, versions, lostDisks, recovered);
     assertThat(redirections).isPositive();
-    assertThat(recovered).isGreaterThan(end - first);
+    assertThat(recovered).isGreaterThan(runs);
   }
 
   @Tag("simulations")
   @Test
   void changedMapMovesMembersAndLeavesNothingBehind() {
-    Long only = Long.getLong("trivet.seed");
-    LongStream seeds =
-        only == null ? LongStream.range(0, Math.ceilDiv(SEEDS, 2)) : LongStream.of(only);
+    LongStream seeds = SEEDS.oneIn(2).stream();
     long deletions = seeds.map(seed -> runMoves(SimPlant.NONE, seed)).sum();
     System.out.printf("%,d members and copies deleted%n", deletions);
-    assertThat(only != null || deletions > 0).isTrue();
+    assertThat(TestSeeds.isReplay() || deletions > 0).isTrue();
   }
 
   /// The positive control.

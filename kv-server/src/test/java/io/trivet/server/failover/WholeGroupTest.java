@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import static io.trivet.raft.agent.SimWorld.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.testing.TestSeeds;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,41 +16,35 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// I5, I7, I9, I14, I16, I18, I21, I22, I24, I27, I28, I37).
 @ExtendWith(SimSeeds.class)
 final class WholeGroupTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 8);
-  private static final int SEEDS_TO_CONVICT = Integer.getInteger("trivet.seeds", 1000);
+  private static final TestSeeds SEEDS = TestSeeds.required(8);
+  private static final int SEEDS_TO_CONVICT = 1000;
 
   @Test
   void losesNothingAndServesAgain() {
-    Long only = Long.getLong("trivet.seed");
     long answers = 0;
     long epochs = 0;
-    for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
+    for (long seed : SEEDS) {
       SimWatch watch = run(seed, SimPlant.NONE);
       answers += watch.answers();
       epochs += watch.epoch();
     }
-    System.out.printf(
-        "%,d seeds, %,d answers, %,d epochs%n", only == null ? SEEDS : 1, answers, epochs);
+    System.out.printf("%,d answers, %,d epochs%n", answers, epochs);
     assertThat(answers).isPositive();
   }
 
   @Test
   void losesNothingWhereLogsArePruned() {
-    Long only = Long.getLong("trivet.seed");
-    LongStream seeds =
-        only == null ? LongStream.range(0, Math.ceilDiv(SEEDS, 8)) : LongStream.of(only);
+    LongStream seeds = SEEDS.oneIn(8).stream();
     long images = seeds.map(WholeGroupTest::runPruned).sum();
     System.out.printf("%,d images%n", images);
-    assertThat(only != null || images > 0).isTrue();
+    assertThat(TestSeeds.isReplay() || images > 0).isTrue();
   }
 
   @Test
   void losesNothingWhereAppendfsyncChanges() {
-    Long only = Long.getLong("trivet.seed");
-    LongStream seeds =
-        only == null ? LongStream.range(0, Math.ceilDiv(SEEDS, 8)) : LongStream.of(only);
+    LongStream seeds = SEEDS.oneIn(8).stream();
     long changed = seeds.filter(WholeGroupTest::runWithLevels).count();
-    assertThat(only != null || changed > 0).isTrue();
+    assertThat(TestSeeds.isReplay() || changed > 0).isTrue();
   }
 
   @Test
@@ -73,7 +68,7 @@ final class WholeGroupTest {
 
   @Test
   void readersOfADeposedPrimaryAreDisconnectedBeforeItsRollback() {
-    for (long seed = 0; seed < Math.ceilDiv(SEEDS, 40); seed++) {
+    for (long seed : SEEDS.oneIn(40)) {
       runDeposed(SimPlant.NONE, seed);
     }
   }

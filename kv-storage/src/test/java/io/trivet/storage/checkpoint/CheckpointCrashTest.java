@@ -8,6 +8,7 @@ import io.trivet.storage.disk.SimFault;
 import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.txn.History;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
@@ -101,14 +102,18 @@ class CheckpointCrashTest {
       assertThat(whole.coldShare).as("share of steps that read the store").isGreaterThan(0.8);
       assertThat(whole.pageReads).as("pages read").isGreaterThan(100);
 
-      for (long call = seed; call < whole.store.calls(); call += STARVED_STRIDE) {
+      for (long call = (seed + TestSeeds.rotation()) % STARVED_STRIDE;
+          call < whole.store.calls();
+          call += STARVED_STRIDE) {
         Fixture life = Fixture.starved(seed);
         ModelStore.Fault fault =
             ModelStore.Fault.values()[(int) call % ModelStore.Fault.values().length];
         life.store.failAt(call, fault);
         life.liveAndSurvive(call, "%s at call %d of the store".formatted(fault, call));
       }
-      for (long call = seed; call < whole.disk.calls(); call += STARVED_STRIDE) {
+      for (long call = (seed + TestSeeds.rotation()) % STARVED_STRIDE;
+          call < whole.disk.calls();
+          call += STARVED_STRIDE) {
         Fixture life = Fixture.starved(seed);
         SimFault fault = SimFault.values()[(int) call % SimFault.values().length];
         life.disk.failAt(call, fault);
@@ -119,7 +124,7 @@ class CheckpointCrashTest {
 
   /// With a stride above 1, each policy and seed takes other calls.
   private static long first(SyncPolicy policy, long seed) {
-    return (seed + 5L * policy.ordinal()) % STRIDE;
+    return (seed + 5L * policy.ordinal() + TestSeeds.rotation()) % STRIDE;
   }
 
   /// A first life and what follows it.

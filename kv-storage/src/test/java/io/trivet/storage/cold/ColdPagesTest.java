@@ -30,6 +30,7 @@ import io.trivet.storage.txn.PagedEdits;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.Encoding;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.Test;
 /// that a command or a replay fails to name is missing when it is used. `-Dtrivet.seeds=N` tries
 /// more.
 final class ColdPagesTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 3);
+  private static final TestSeeds SEEDS = TestSeeds.required(3);
   private static final Bytes KEY = Bytes.utf8("{l}a");
   private static final Bytes OTHER = Bytes.utf8("{l}b");
 
@@ -70,7 +71,7 @@ final class ColdPagesTest {
   @Test
   void noElementIsLostWhereverEvictionsCheckpointsRollbacksAndRestartsCome() throws IOException {
     int rolledBackMisses = 0;
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (long seed : SEEDS) {
       node.close();
       node = new SimCheckpoint(SMALL);
       random = new SplittableRandom(seed);

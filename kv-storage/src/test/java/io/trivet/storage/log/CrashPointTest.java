@@ -3,6 +3,7 @@ package io.trivet.storage.log;
 import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.disk.SimFault;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,7 +55,7 @@ class CrashPointTest {
   /// With a stride above 1, each fault and policy begins at another call.
   private static void sweep(SimFault fault, SyncPolicy policy, int stride) throws IOException {
     long calls = countCalls(policy);
-    for (long call = (fault.ordinal() + 3L * policy.ordinal()) % stride;
+    for (long call = (fault.ordinal() + 3L * policy.ordinal() + TestSeeds.rotation()) % stride;
         call < calls;
         call += stride) {
       failAt(call, fault, policy);

@@ -6,6 +6,7 @@ import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.disk.SimFault;
 import io.trivet.storage.frame.FrameDescriptor;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +128,9 @@ class StandbyCrashTest {
   void aStandbyStartsAgainAfterAnyCrashWithAPrefixAndCatchesUp(SyncPolicy policy)
       throws IOException {
     long calls = lives(new SimDisk(new SplittableRandom(SEED)), new LogTrace(), policy);
-    for (long call = policy.ordinal() % STRIDE; call < calls; call += STRIDE) {
+    for (long call = (policy.ordinal() + TestSeeds.rotation()) % STRIDE;
+        call < calls;
+        call += STRIDE) {
       crashAt(call, policy);
     }
   }

@@ -7,6 +7,7 @@ import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.disk.SimFault;
 import io.trivet.storage.frame.FrameWriter;
 import io.trivet.storage.memory.Native;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -70,7 +71,7 @@ class TruncationCrashTest {
       GroupLog primary = newPrimary(sequence);
       long calls = truncate(oldDisk.copy(new SplittableRandom(1)), sequence, -1, fault).calls;
       // With a stride above 1, successive cuts take turns at the calls.
-      for (long call = cut / 6 % STRIDE; call < calls; call += STRIDE) {
+      for (long call = (cut / 6 + TestSeeds.rotation()) % STRIDE; call < calls; call += STRIDE) {
         failAt(call, fault, sequence, primary);
       }
       primary.abandon();

@@ -29,6 +29,7 @@ import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -65,7 +66,7 @@ class ImageRoundTripTest {
   private final KeyspaceModel model = new KeyspaceModel(DATABASES);
 
   static LongStream seeds() {
-    return LongStream.range(21, 21 + Long.getLong("trivet.seeds", 1));
+    return TestSeeds.required(1).from(21).stream();
   }
 
   @ParameterizedTest

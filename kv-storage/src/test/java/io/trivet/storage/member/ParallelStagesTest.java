@@ -21,6 +21,7 @@ import io.trivet.storage.txn.Workload;
 import io.trivet.storage.upkeep.EvictionPolicy;
 import io.trivet.storage.upkeep.HousekeepingOptions;
 import io.trivet.storage.value.Bytes;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
@@ -60,7 +61,7 @@ class ParallelStagesTest {
   private OwnedTxn writer;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Integer.getInteger("trivet.seeds", 1));
+    return TestSeeds.required(1).from(1).stream();
   }
 
   @BeforeEach

@@ -28,6 +28,7 @@ import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.SetValue;
 import io.trivet.storage.value.StreamModel;
+import io.trivet.testing.TestSeeds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -59,7 +60,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Snapshots of a storage that is written to, against a model, on the real file system and the real
-/// RocksDB. `-Dtrivet.snapshotSeeds=N` tries more seeds.
+/// RocksDB. `-Dtrivet.seeds=N` tries more seeds.
 class SnapshotTest {
 
   private static final int DATABASES = 3;
@@ -80,7 +81,7 @@ class SnapshotTest {
   private final NavigableMap<Long, KeyspaceModel> history = new ConcurrentSkipListMap<>();
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("trivet.snapshotSeeds", 1));
+    return TestSeeds.required(1).from(1).stream();
   }
 
   @ParameterizedTest

@@ -15,6 +15,7 @@ import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
@@ -54,7 +55,7 @@ class StorageTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(11, 11 + Long.getLong("trivet.seeds", 1));
+    return TestSeeds.required(1).from(11).stream();
   }
 
   @ParameterizedTest

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.page.TreeModel.Item;
+import io.trivet.testing.TestSeeds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,7 +35,8 @@ final class PageTreeTest {
   static Stream<Arguments> trees() {
     List<PageLimits> limits =
         List.of(new PageLimits(48, 3), new PageLimits(600, 8), PageLimits.DEFAULT);
-    return IntStream.range(0, 18 * Integer.getInteger("trivet.seeds", 1))
+    return TestSeeds.required(18).stream()
+        .mapToInt(Math::toIntExact)
         .mapToObj(
             seed -> Arguments.of(seed, limits.get(seed % 3), seed / 3 % 3 * 4, seed % 2 == 0));
   }

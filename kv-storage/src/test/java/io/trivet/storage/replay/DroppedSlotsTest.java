@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.store.ModelStore;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -14,16 +15,15 @@ import org.junit.jupiter.api.Test;
 /// A KEEP_SLOTS frame among checkpoints, evictions, flushes, truncations and crashes (I9 to I13).
 final class DroppedSlotsTest {
 
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 3);
+  private static final TestSeeds SEEDS = TestSeeds.required(3).from(1);
 
   private int rolledBack;
   private int survivedCuts;
 
   @Test
   void dataIsWhatTheFramesSayAfterEveryCutAndRestart() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      long each = seed;
-      assertThatCode(() -> trimAndCut(each)).as("seed %d", seed).doesNotThrowAnyException();
+    for (long seed : SEEDS) {
+      assertThatCode(() -> trimAndCut(seed)).as("seed %d", seed).doesNotThrowAnyException();
     }
     assertThat(rolledBack).as("frames that were rolled back").isPositive();
     assertThat(survivedCuts).as("frames that a cut left").isPositive();
@@ -75,7 +75,9 @@ final class DroppedSlotsTest {
       assertThat(node.droppedTables()).isZero();
     }
     int stride = Integer.getInteger("trivet.crashStride", 3);
-    for (long call = calls - 1; call >= Math.max(0, calls - 24); call -= stride) {
+    for (long call = calls - 1 - TestSeeds.rotation() % stride;
+        call >= Math.max(0, calls - 24);
+        call -= stride) {
       try (SimTrimNode node = trimmed(seed)) {
         node.store().failAt(node.store().calls() + call, ModelStore.Fault.DIE_AFTER);
         assertThatThrownBy(node::settle).isInstanceOf(SimCrash.class);

@@ -6,6 +6,7 @@ import io.trivet.storage.cold.PageEviction;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.txn.History;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -22,7 +23,7 @@ class StandbyApplierTest {
   private static final int STEPS = 1500;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Integer.getInteger("trivet.seeds", 1));
+    return TestSeeds.required(1).from(1).stream();
   }
 
   @ParameterizedTest

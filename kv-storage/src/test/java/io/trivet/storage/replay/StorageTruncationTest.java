@@ -7,6 +7,7 @@ import io.trivet.storage.cold.PageEviction;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.txn.History;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("simulations")
 class StorageTruncationTest {
 
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 1);
+  private static final TestSeeds SEEDS = TestSeeds.required(1).from(1);
 
   /// Transfers may leave one seed without a cold collection of some type.
   private static final int MOST_SEEDS = 5;
@@ -31,9 +32,12 @@ class StorageTruncationTest {
 
   @Test
   void memoryAfterACutIsWhatAStartWouldMakeOfIt() {
-    for (long seed = 1; seed <= SEEDS || (seed <= MOST_SEEDS && !pages.hasMetAll()); seed++) {
-      long each = seed;
-      assertThatCode(() -> liveAndCut(each)).as("seed %d", seed).doesNotThrowAnyException();
+    for (long seed : SEEDS) {
+      assertThatCode(() -> liveAndCut(seed)).as("seed %d", seed).doesNotThrowAnyException();
+    }
+    for (long more = 2; more <= MOST_SEEDS && !pages.hasMetAll(); more++) {
+      long seed = more;
+      assertThatCode(() -> liveAndCut(seed)).as("seed %d", seed).doesNotThrowAnyException();
     }
     assertThat(givenUp).as("checkpoints given up with a batch").isPositive();
     assertThat(loadedPieces).as("keys read again").isPositive();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.txn.Workload;
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -13,16 +14,15 @@ import org.junit.jupiter.api.Test;
 /// flushes, dropped slots, truncations and crashes (ADR 0077). `-Dtrivet.seeds=N` tries more.
 final class TransferSimulationTest {
 
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 2);
+  private static final TestSeeds SEEDS = TestSeeds.required(2).from(1);
 
   private int interruptedPending;
   private int interruptedBatches;
 
   @Test
   void dataIsWhatTheFramesSayAfterEveryCutAndRestart() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      long each = seed;
-      assertThatCode(() -> live(each)).as("seed %d", seed).doesNotThrowAnyException();
+    for (long seed : SEEDS) {
+      assertThatCode(() -> live(seed)).as("seed %d", seed).doesNotThrowAnyException();
     }
     assertThat(interruptedPending).as("events before the batch of a transfer").isPositive();
     assertThat(interruptedBatches).as("events within such a batch").isPositive();

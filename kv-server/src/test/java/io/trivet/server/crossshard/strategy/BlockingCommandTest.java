@@ -7,6 +7,7 @@ import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.crossshard.strategy.ThreeShards.Started;
 import io.trivet.server.receipt.Receipt;
 import io.trivet.server.resp.Request;
+import io.trivet.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /// Commands that wait for keys of several shards.
 final class BlockingCommandTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 6);
+  private static final TestSeeds SEEDS = TestSeeds.required(6);
   private static final List<String> KEYS = List.of("{a}", "{b}", "{c}");
 
   private final ThreeShards cluster = new ThreeShards();
@@ -181,7 +182,7 @@ final class BlockingCommandTest {
   /// Timeouts, disconnects, withdrawals and failovers fall between any two messages.
   @Test
   void noElementIsLostOrDeliveredTwiceAndNoClientSleepsBesideData() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (long seed : SEEDS) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Started> clients = new ArrayList<>();
       List<String> pushed = new ArrayList<>();

@@ -6,6 +6,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.crossshard.strategy.ThreeShards.Started;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.resp.Request;
+import io.trivet.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -23,8 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// `-Dtrivet.seeds=N` runs more, and `-Dtrivet.seed=N` starts with another.
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ConcurrentRequestsTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 1);
-  private static final int FIRST_SEED = Integer.getInteger("trivet.seed", 1);
+  private static final TestSeeds SEEDS = TestSeeds.required(1).from(1);
   private static final int ACTIONS = 600;
 
   private final ThreeShards cluster = new ThreeShards("--enable-debug-command", "yes");
@@ -37,7 +37,7 @@ final class ConcurrentRequestsTest {
   }
 
   static IntStream seeds() {
-    return IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
+    return SEEDS.stream().mapToInt(Math::toIntExact);
   }
 
   @Test

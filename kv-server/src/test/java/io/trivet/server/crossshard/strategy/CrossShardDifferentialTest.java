@@ -8,6 +8,7 @@ import io.trivet.server.command.CommandTable;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.resp.Request;
+import io.trivet.testing.TestSeeds;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -22,12 +23,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// `-Dtrivet.seeds=N` runs more, and `-Dtrivet.seed=N` starts with another.
 final class CrossShardDifferentialTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 2);
-  private static final int FIRST_SEED = Integer.getInteger("trivet.seed", 1);
+  private static final TestSeeds SEEDS = TestSeeds.required(2).from(1);
   private static final int REQUESTS = 150;
 
   static IntStream seeds() {
-    return IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
+    return SEEDS.stream().mapToInt(Math::toIntExact);
   }
 
   @ParameterizedTest

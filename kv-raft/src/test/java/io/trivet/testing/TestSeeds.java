@@ -1,0 +1,1 @@
+../../../../../../../kv-storage/src/test/java/io/trivet/testing/TestSeeds.java
