@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 /// to the next primary, in the same order, until its time is up: its own, or that of a shard which
 /// has been without a primary for so long. What was under way when a connection broke is tried
 /// again only if that changes nothing (I28). The next primary tells which writes were not applied,
-/// and has the replies of the others (ADR 0101).
+/// and has the replies of the others (ADR 0101). A request that two primaries have failed to answer
+/// goes to no third one (ADR 0106).
 ///
 /// A lane assumes the slots that its shard had when it was made. After a split the primary refuses
 /// it, and its requests are handed back to be routed again.
@@ -360,6 +361,8 @@ final class Lane {
         parcel.end();
       } else if (isClosed) {
         abandon(parcel);
+      } else if (parcel.isLostTwice()) {
+        parcel.fail(ErrorText.LOST_WITH_TWO_PRIMARIES.text());
       } else {
         parcel.dropAnswered();
         parcel.comeBack(servedNs);

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -71,6 +72,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   private boolean isOver;
   private boolean isWatched;
   private final long openedNs;
+  private final int epoch;
 
   /// When this member was last known to serve the target.
   private long servedNs;
@@ -89,6 +91,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     this.lane = lane;
     this.node = place.node().id();
     this.openedNs = loop.nowNs();
+    this.epoch = lane.target().epoch(loop.cluster().facts());
     this.link =
         new PeerLink(
             loop.transport().dialer(),
@@ -382,7 +385,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
       isOver = true;
       isReady = false;
       dropBegun();
-      lane.ended(sent.removeAll(), isServing ? loop.nowNs() : servedNs, id);
+      Deque<Parcel> unanswered = sent.removeAll();
+      unanswered.forEach(parcel -> parcel.lostIn(epoch));
+      lane.ended(unanswered, isServing ? loop.nowNs() : servedNs, id);
     }
   }
 

@@ -78,6 +78,11 @@ final class Parcel {
   private boolean isOvertakenByWrite;
   private boolean isUnrepeatable;
 
+  /// The epoch of the primary that last left its next command unanswered; 0 if none has.
+  private int lostInEpoch;
+
+  private boolean isLostTwice;
+
   /// For a node's own requests, which use no database and which no later request overtakes.
   Parcel(Receiver receiver, long deadlineNs) {
     this(receiver, deadlineNs, BatchHeader.ALL_CLIENTS, 0);
@@ -203,6 +208,20 @@ final class Parcel {
   /// It has an effect that leaves no frame, so the lack of one does not allow a resend.
   void forbidResend() {
     isUnrepeatable = true;
+  }
+
+  /// Its connection to the primary of an epoch has ended. That says nothing about a request that
+  /// was refused, as in a planned failover, or that blocks and may outlive any number of primaries.
+  void lostIn(int epoch) {
+    if (!isRefused && renewal == null && clientId != BatchHeader.ALL_CLIENTS) {
+      isLostTwice = lostInEpoch != 0 && lostInEpoch != epoch;
+      lostInEpoch = epoch;
+    }
+  }
+
+  /// Whether two primaries have failed without answering its next command, which may be the cause.
+  boolean isLostTwice() {
+    return isLostTwice;
   }
 
   /// It comes back, to look for somebody else.
@@ -355,6 +374,7 @@ final class Parcel {
       unheeded--;
       return false;
     }
+    lostInEpoch = 0;
     answered++;
     return true;
   }

@@ -24,6 +24,11 @@ sealed interface Target {
   /// What is answered while there is nobody, and nothing was executed.
   String absence(ClusterFacts facts);
 
+  /// The epoch of a shard's primary; 0 for any other target.
+  default int epoch(ClusterFacts facts) {
+    return 0;
+  }
+
   /// The slots that its requests assume it to have; null if they assume none.
   default @Nullable SlotRange slots() {
     return null;
@@ -45,6 +50,12 @@ sealed interface Target {
     /// A shard with the slots that it has now.
     Primary(ShardFacts shard) {
       this(shard.number(), shard.range());
+    }
+
+    @Override
+    public int epoch(ClusterFacts facts) {
+      ShardFacts found = facts.shard(shard);
+      return found == null ? 0 : found.epoch();
     }
 
     @Override

@@ -179,6 +179,9 @@ public enum ErrorText {
   SHARD_DOWN(
       "SHARDDOWN No primary serves shard %s at the moment: nothing of this command was executed"
           + " there"),
+  LOST_WITH_TWO_PRIMARIES(
+      "SHARDDOWN Two primaries in a row failed while this command was in flight: it had no effect,"
+          + " and is not sent again because it may be the cause"),
   SHARD_WITHOUT_COPIES(
       "SHARDDOWN Shard %s takes no writes, it has fewer copies in sync than min-in-sync: nothing of"
           + " this command was executed there"),

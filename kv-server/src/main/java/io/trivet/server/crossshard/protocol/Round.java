@@ -17,8 +17,8 @@ import java.util.function.IntPredicate;
 /// has been answered.
 ///
 /// A round that may wait asks one shard at a time, in ascending order (T4). No shard executes
-/// before the last has granted, because expiry times must not count from before a wait. Any other round asks home
-/// first, where a conflict costs no message, and then all other shards in parallel.
+/// before the last has granted, because expiry times must not count from before a wait. Any other
+/// round asks home first, where a conflict costs no message, and then all other shards in parallel.
 ///
 /// Threads: the shard's.
 final class Round {
@@ -76,7 +76,9 @@ final class Round {
       Map<Integer, Execute> wave = new TreeMap<>();
       for (int shard : shards) {
         Part part = part(shard);
-        Step step = new Step(List.copyOf(part.claims), mayWait && !isLastGrant ? Bytes.EMPTY : part.commands);
+        Step step =
+            new Step(
+                List.copyOf(part.claims), mayWait && !isLastGrant ? Bytes.EMPTY : part.commands);
         Ending ending = isLast && shard != id.home() ? ending(mayWait, isLastGrant) : Ending.HOLD;
         boolean isFirst = !isOpen.test(shard);
         wave.put(
@@ -85,22 +87,32 @@ final class Round {
       }
       waves.add(wave);
     }
-    if (mayWait) { addDeferredSteps(waves, isLast); }
- return waves; }
+    if (mayWait) {
+      addDeferredSteps(waves, isLast);
+    }
+    return waves;
+  }
 
   /// The steps of the shards that have granted before the last one. Their claims and watches are
-  /// repeated, because keys may have expired since. In the last round, this wave also has them vote.
+  /// repeated, because keys may have expired since. In the last round, this wave also has them
+  /// vote.
   private void addDeferredSteps(ArrayDeque<Map<Integer, Execute>> waves, boolean isLast) {
     Map<Integer, Execute> wave = new TreeMap<>();
-    parts.headMap(parts.lastKey()).forEach((shard, part) -> {
-      boolean votes = isLast && shard != id.home();
-      if (votes || !part.commands.isEmpty() || !part.watches.isEmpty()) {
-        Step step = new Step(List.copyOf(part.claims), part.commands);
-        Ending ending = votes ? Ending.PREPARE_OR_CONFIRM : Ending.HOLD;
-        wave.put(shard, new Execute(id, false, false, ranges.slotsOf(shard), part.watches, step, ending));
-      }
-    });
-    if (!wave.isEmpty()) { waves.add(wave); }
+    parts
+        .headMap(parts.lastKey())
+        .forEach((shard, part) -> {
+          boolean votes = isLast && shard != id.home();
+          if (votes || !part.commands.isEmpty() || !part.watches.isEmpty()) {
+            Step step = new Step(List.copyOf(part.claims), part.commands);
+            Ending ending = votes ? Ending.PREPARE_OR_CONFIRM : Ending.HOLD;
+            wave.put(
+                shard,
+                new Execute(id, false, false, ranges.slotsOf(shard), part.watches, step, ending));
+          }
+        });
+    if (!wave.isEmpty()) {
+      waves.add(wave);
+    }
   }
 
   private List<List<Integer>> order(boolean mayWait) {
