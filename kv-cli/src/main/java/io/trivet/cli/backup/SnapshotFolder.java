@@ -3,6 +3,7 @@ package io.trivet.cli.backup;
 import io.trivet.cli.node.AtExit;
 import io.trivet.server.PreparedDrafts;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.draft.CommittedDraft;
 import io.trivet.storage.repository.ShardCopy;
 import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.SnapshotMaker;
@@ -99,7 +100,7 @@ public final class SnapshotFolder implements AutoCloseable {
     List<Snapshot> finished = new ArrayList<>();
     for (Map.Entry<Integer, Snapshot> shard : shards.entrySet()) {
       Snapshot snapshot = shard.getValue();
-      List<Bytes> drafts = prepared.committed().get(shard.getKey());
+      List<CommittedDraft> drafts = prepared.committed().get(shard.getKey());
       if (drafts != null) {
         snapshots.remove(snapshot);
         snapshot = keep(SnapshotMaker.withDrafts(snapshot, drafts, Unpacking.settings()));

@@ -8,6 +8,7 @@ import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.LogPosition;
 import io.trivet.server.crossshard.protocol.TransactionRecord.Decision;
 import io.trivet.server.crossshard.protocol.TransactionRecord.Prepare;
+import io.trivet.storage.draft.CommittedDraft;
 import io.trivet.storage.effect.EffectDecoder;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.frame.FrameDescriptor;
@@ -235,11 +236,14 @@ final class TransferRestoreTest {
       fold(ByteBuffer.wrap(copy.frames().readAllBytes()), restored, stored);
       records.put(copy.number(), List.copyOf(stored.values()));
     }
-    List<Bytes> drafts =
+    List<CommittedDraft> drafts =
         PreparedDrafts.resolve(records).committed().values().stream()
             .flatMap(List::stream)
             .toList();
-    drafts.stream().map(drafted::get).forEach(each -> restored.put(each.getKey(), each.getValue()));
+    drafts.stream()
+        .map(CommittedDraft::encoded)
+        .map(drafted::get)
+        .forEach(each -> restored.put(each.getKey(), each.getValue()));
     return new Folded(restored, drafts.size());
   }
 

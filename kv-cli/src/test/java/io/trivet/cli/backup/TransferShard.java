@@ -5,6 +5,7 @@ import io.trivet.server.crossshard.protocol.LogPosition;
 import io.trivet.server.crossshard.protocol.RecordCodec;
 import io.trivet.server.crossshard.protocol.TransactionRecord;
 import io.trivet.storage.draft.Draft;
+import io.trivet.storage.draft.DraftBatches;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.image.ImageFile;
 import io.trivet.storage.image.ImageSource;
@@ -111,7 +112,7 @@ public final class TransferShard implements AutoCloseable {
     if (applied == null) {
       txn.lock(TransactionRecords.SLOT);
     } else {
-      applied.draft.apply(txn, applied.holder, TransactionRecords.SLOT);
+      applied.draft.batches(applied.holder).applyNext(txn, DraftBatches.UNLIMITED);
     }
     change.accept(new TransactionRecords(txn));
     dependencies.forEach(each -> txn.dependOn(each.shard(), each.epoch(), each.sequence()));

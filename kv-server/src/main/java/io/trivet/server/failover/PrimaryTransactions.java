@@ -5,6 +5,7 @@ import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.CommitPoint;
 import io.trivet.server.crossshard.host.HostedEpoch;
 import io.trivet.server.crossshard.host.TransactionHost;
+import io.trivet.server.replication.SessionProgress;
 import io.trivet.server.replication.StandbySessions;
 import io.trivet.storage.log.GroupLog;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +48,11 @@ final class PrimaryTransactions {
     HostedEpoch started =
         host == null
             ? null
-            : HostedEpoch.of(host, appointed, sequence -> requestDurable(commits, epoch, sequence));
+            : HostedEpoch.of(
+                host,
+                appointed,
+                sequence -> requestDurable(commits, epoch, sequence),
+                this::standbysApplied);
     current = started;
     if (started == null) {
       serve.run();
@@ -66,6 +71,14 @@ final class PrimaryTransactions {
     commits.wantDurable(epoch, sequence); // first: a standby that joins meanwhile reads it
     log.requestSync();
     sessions.requestSync(sequence);
+  }
+
+  private long standbysApplied() {
+    return sessions.progress().stream()
+        .filter(session -> session.state() == SessionProgress.State.ONLINE)
+        .mapToLong(SessionProgress::appliedSequence)
+        .min()
+        .orElse(Long.MAX_VALUE);
   }
 
   /// See [HostedEpoch#open].

@@ -8,6 +8,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.draft.Draft;
+import io.trivet.storage.draft.DraftBatches;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
@@ -110,16 +111,25 @@ public final class CommandFixture implements AutoCloseable {
   }
 
   /// Applies the draft as a new primary would: from its bytes, and with its pages evicted.
-  void finishDraft() {
+  ///
+  /// @param maxBatchBytes each batch resumes the stored draft, as after a failover
+  void finishDraft(long maxBatchBytes) {
     Draft decoded = Draft.decode(draft.encode());
     if (pages != null) {
       evicted.forEach(word -> pages.evict(txn, database, word, clock.wallMs()));
     }
-    loading(() ->
-        inTransaction(() -> {
-          decoded.apply(txn, holder);
-          return Reply.OK;
-        }));
+    long position = 0;
+    do {
+      DraftBatches batches = decoded.batches(holder);
+      batches.resumeAt(position);
+      loading(() ->
+          inTransaction(() -> {
+            batches.applyNext(txn, maxBatchBytes);
+            return Reply.OK;
+          }));
+      batches.advance();
+      position = batches.isPartlyApplied() ? batches.nextPosition() : 0;
+    } while (position > 0);
     for (int number = 0; pages != null && number < DATABASES; number++) {
       for (Bytes word : keyspace.size(number) == 0 ? Set.<Bytes>of() : evicted) {
         pages.loadWhole(txn, number, word, clock.wallMs());

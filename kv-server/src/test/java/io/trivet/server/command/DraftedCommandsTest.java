@@ -2,6 +2,7 @@ package io.trivet.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.storage.draft.DraftBatches;
 import io.trivet.storage.event.KeyEventClass;
 import io.trivet.storage.event.KeyEventListener;
 import java.io.IOException;
@@ -92,7 +93,7 @@ final class DraftedCommandsTest {
 
     void finish() {
       if (!steps.isEmpty()) {
-        drafted.finishDraft();
+        drafted.finishDraft(random.nextBoolean() ? 0 : DraftBatches.UNLIMITED);
         assertThat(drafted.text())
             .describedAs("after %s", steps)
             .isEqualTo(drafted.comparable(direct.text()));

@@ -1,10 +1,12 @@
 package io.trivet.server.failover;
 
 import io.trivet.server.crossshard.host.DraftBranch;
+import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.Claim;
 import io.trivet.server.crossshard.protocol.Refusal;
 import io.trivet.server.crossshard.protocol.Watch;
 import io.trivet.storage.draft.Draft;
+import io.trivet.storage.draft.DraftBatches;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
@@ -24,11 +26,14 @@ final class SimLedgerBranch implements DraftBranch {
   private final SimShardHost host;
   private final Reservations reservations;
   private final Draft draft;
+  private final AttemptId attempt;
+  private @Nullable DraftBatches batches;
   private Claims claims = new Claims();
   private @Nullable Reservation reservation;
   private boolean isReleased;
 
-  SimLedgerBranch(SimShardHost host, Draft draft) {
+  SimLedgerBranch(SimShardHost host, AttemptId attempt, Draft draft) {
+    this.attempt = attempt;
     this.host = host;
     this.reservations = host.server.storage().keyspace().reservations();
     this.draft = draft;
@@ -108,11 +113,19 @@ final class SimLedgerBranch implements DraftBranch {
   }
 
   @Override
-  public void markOverdue(boolean isOverdue) {}
+  public void markOverdue(int shard) {}
 
   @Override
-  public void apply(OwnedTxn txn, int alsoLocked) {
-    draft.apply(txn, holder(), alsoLocked);
+  public AttemptId attempt() {
+    return attempt;
+  }
+
+  @Override
+  public DraftBatches batches() {
+    if (batches == null) {
+      batches = draft.batches(holder());
+    }
+    return batches;
   }
 
   private Reservation holder() {

@@ -158,12 +158,13 @@ final class SimShardHost implements FrameRunner, ShardBranches {
 
   @Override
   public LocalBranch open(AttemptId attempt) {
-    return new SimLedgerBranch(this, new Draft(1 << 12));
+    return new SimLedgerBranch(this, attempt, new Draft(1 << 12));
   }
 
   @Override
   public LocalBranch restore(Prepare record) {
-    SimLedgerBranch branch = new SimLedgerBranch(this, Draft.decode(record.draft()));
+    SimLedgerBranch branch =
+        new SimLedgerBranch(this, record.attempt(), Draft.decode(record.draft()));
     if (server.group().plant == SimPlant.TRANSACTION_IS_RESTORED_LATE) {
       server.laterOnLoop(10 * MS, () -> branch.restore(record.claims()));
     } else {

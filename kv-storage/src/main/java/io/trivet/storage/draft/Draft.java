@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each [#step] runs handlers on the data as the earlier steps have left it, saves what they have
 /// changed, and rolls all of it back. So no key holds an undecided change while its slot is free.
-/// [#apply] makes all changes in one frame. In between, a reservation keeps the keys as they are.
+/// Its [#batches] make the changes. In between, a reservation keeps the keys as they are.
 ///
 /// Both take a transaction that has begun and holds no slot, and lock what they need. Its owner
 /// ends it as always, also after an exception, which leaves the draft as it was. The reservation
@@ -75,7 +75,7 @@ public final class Draft implements AutoCloseable {
     return bytes;
   }
 
-  /// False if [#apply] would append no frame; it may still raise events.
+  /// False if applying it would append no frame; it may still raise events.
   public boolean hasEffects() {
     return changesDatabases || !partsOfKey.isEmpty();
   }
@@ -149,7 +149,7 @@ public final class Draft implements AutoCloseable {
     return editor.step(visible, partsIn(used), work, changes);
   }
 
-  /// All that [#apply] changes.
+  /// All that the draft changes.
   public Claims changedClaims() {
     Claims changed = changesDatabases ? Claims.ofShard(LockMode.EXCLUSIVE) : new Claims();
     if (!changesDatabases) {
@@ -168,17 +168,11 @@ public final class Draft implements AutoCloseable {
     return changesDatabases;
   }
 
-  /// Makes all changes and raises all events, in the frame of this transaction. No key expires
-  /// meanwhile, and no lack of memory refuses it.
+  /// Begins to apply the draft, which takes no further step.
   ///
-  /// @param alsoLocked further slots that the owner needs for the same frame
-  /// @throws ColdMissException if something must be loaded first
-  public void apply(OwnedTxn txn, Reservation holder, int... alsoLocked) {
-    Claims changed = changedClaims();
-    lock(txn, holder, changed, alsoLocked);
-    DraftEditor editor = new DraftEditor(txn);
-    editor.requireKnown(List.copyOf(changed.keys().keySet()));
-    editor.apply(parts);
+  /// @param holder must hold the [#changedClaims] until the last batch
+  public DraftBatches batches(Reservation holder) {
+    return new DraftBatches(parts, changedClaims(), holder);
   }
 
   /// Frees the working copies, while no step is running.

@@ -2,6 +2,7 @@ package io.trivet.storage.snapshot;
 
 import io.trivet.storage.checkpoint.CheckpointCopy;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.draft.CommittedDraft;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.frame.FrameDescriptor;
@@ -19,7 +20,6 @@ import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.RocksHome;
 import io.trivet.storage.store.StoreFile;
 import io.trivet.storage.time.Clock;
-import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -132,7 +132,8 @@ public final class SnapshotMaker implements AutoCloseable {
   ///
   /// @param drafts of prepared transactions that are committed
   public static Snapshot withDrafts(
-      Snapshot snapshot, List<Bytes> drafts, SnapshotSettings settings) throws IOException {
+      Snapshot snapshot, List<CommittedDraft> drafts, SnapshotSettings settings)
+      throws IOException {
     Path folder = snapshot.folder();
     snapshot.close();
     try (SnapshotMaker maker = open(folder, manifest(DataDirectory.checkpoint(folder)), settings)) {

@@ -19,9 +19,11 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -47,6 +49,10 @@ public final class DraftEditor {
   /// A second lookup would delete an emptied collection, which the next effect may fill again.
   private final Map<Name, Entry> applied = new LinkedHashMap<>();
 
+  /// Of the part that is being applied; the spaces are null between parts.
+  private Map<Entry, Integer> accessesOfPart = new LinkedHashMap<>();
+
+  private @Nullable Map<Integer, Space> spacesByLabel;
   private @Nullable Entry previous;
   private boolean wasEdited;
   private List<DraftPart> borrowed = List.of();
@@ -65,32 +71,57 @@ public final class DraftEditor {
     return txn.frame.maxBytes() / 2;
   }
 
-  /// Looks up keys that are about to be changed, so that one miss names all that are on disk.
-  public void requireKnown(List<DatabaseKey> keys) {
-    applying(() ->
-        ColdPages.gather(
-            keys.size(), i -> entry(new Name(spaceOf(keys.get(i).database()), keys.get(i).key()))));
+  /// The entry of a key that is about to be changed. Nothing expires.
+  Entry lookUp(Space space, Bytes key) {
+    txn.isApplyingDraft = true;
+    try {
+      return entry(new Name(space, key));
+    } finally {
+      txn.isApplyingDraft = false;
+    }
   }
 
-  /// Applies parts with their events. Until the commit, the size of the transaction is not limited.
+  /// Applies a batch of changes with their events. Until the commit, the size of the transaction is
+  /// not limited.
   ///
+  /// @param changes by their index; null after the draft's last
+  /// @param count from a [BatchPlanner]
+  /// @return how many were applied: the rest of a part follows if a collection is empty, because
+  ///   the commit would delete it with its expiry
   /// @throws ColdMissException if something must be loaded first; an undo covers all of it
-  public void apply(List<DraftPart> parts) {
-    if (applied.values().stream().anyMatch(DraftPrefetch::isCold)) { // those of requireKnown
-      applying(() ->
-          DraftPrefetch.require(
-              txn, parts, key -> entry(new Name(spaceOf(key.database()), key.key()))));
-    }
+  public int applyBatch(IntFunction<@Nullable DraftChange> changes, int count) {
     txn.keepUndo();
-    applying(() -> parts.forEach(part -> apply(part, _ -> true)));
-    for (DraftPart part : parts) {
-      txn.events.addSaved(part.events(), part.areEventsLost());
-      if (part.isFlush()) {
-        txn.databases.noteFlush();
+    txn.isApplyingDraft = true;
+    int end = 0;
+    try {
+      while (end < count) {
+        applyWithEvents(Objects.requireNonNull(changes.apply(end++)));
       }
+      if (spacesByLabel != null && applied.values().stream().anyMatch(Entry::isEmptied)) {
+        while (spacesByLabel != null) {
+          applyWithEvents(Objects.requireNonNull(changes.apply(end++)));
+        }
+      }
+      restoreAccesses();
+    } finally {
+      txn.isApplyingDraft = false;
     }
     applied.values().forEach(entry -> entry.announced(entry.isLive()));
     txn.heap.serveOthers();
+    if (changes.apply(end) != null) {
+      txn.reserved.holdsPartialState();
+    }
+    return end;
+  }
+
+  private void applyWithEvents(DraftChange change) {
+    apply(change);
+    if (change.effect() == null) {
+      txn.events.addSaved(change.part().events(), change.part().areEventsLost());
+      if (change.part().isFlush()) {
+        txn.databases.noteFlush();
+      }
+    }
   }
 
   /// Lets the next [#step] use keys of other shards, as these parts create them. Their clock is
@@ -210,7 +241,7 @@ public final class DraftEditor {
     return scope.shard() != null || (key != null && scope.keys().containsKey(key));
   }
 
-  private void applying(Runnable work) {
+  void applying(Runnable work) {
     txn.isApplyingDraft = true;
     try {
       work.run();
@@ -221,37 +252,52 @@ public final class DraftEditor {
   }
 
   private void apply(DraftPart part, Predicate<EffectRecord> isWanted) {
-    Map<Integer, Space> spaces = new HashMap<>();
-    part.databases().forEach((label, database) -> spaces.put(label, spaceOf(database)));
-    Map<Name, Boolean> named = new LinkedHashMap<>();
-    part.forEachEffect(effect -> {
-      boolean isApplied = isWanted.test(effect);
-      Space space = spaces.computeIfAbsent(effect.space(), _ -> databases.fresh());
-      if (effect instanceof EffectRecord.AssignSpace assign) {
-        txn.databases().assign(assign.database(), space);
-        return;
-      }
-      Name name = new Name(space, effect.key());
-      named.put(name, isApplied);
-      if (isApplied) {
-        apply(entry(name), effect);
-      }
-    });
-    Iterator<Integer> accesses = part.accesses().iterator();
-    named.forEach(
-        (name, isApplied) -> restoreAccess(isApplied ? entry(name) : null, accesses.next()));
-  }
-
-  private void restoreAccess(@Nullable Entry entry, int access) {
-    if (entry != null) {
-      txn.changes.writeBack(entry);
-      if (entry.isLive()) {
-        entry.access(access);
+    for (Iterator<DraftChange> changes = DraftChange.allOf(List.of(part)); changes.hasNext(); ) {
+      DraftChange change = changes.next();
+      EffectRecord effect = change.effect();
+      if (effect == null || effect instanceof EffectRecord.AssignSpace || isWanted.test(effect)) {
+        apply(change);
       }
     }
   }
 
-  private Space spaceOf(int database) {
+  private void apply(DraftChange change) {
+    EffectRecord effect = change.effect();
+    if (effect == null) {
+      restoreAccesses();
+      spacesByLabel = null;
+      return;
+    }
+    if (spacesByLabel == null) {
+      spacesByLabel = spacesOf(change.part());
+    }
+    Space space = spacesByLabel.computeIfAbsent(effect.space(), _ -> databases.fresh());
+    if (effect instanceof EffectRecord.AssignSpace assign) {
+      txn.databases().assign(assign.database(), space);
+    } else {
+      Entry entry = entry(new Name(space, effect.key()));
+      accessesOfPart.put(entry, change.access());
+      apply(entry, effect);
+    }
+  }
+
+  private Map<Integer, Space> spacesOf(DraftPart part) {
+    Map<Integer, Space> spaces = new HashMap<>();
+    part.databases().forEach((label, database) -> spaces.put(label, spaceOf(database)));
+    return spaces;
+  }
+
+  private void restoreAccesses() {
+    accessesOfPart.forEach((entry, access) -> {
+      txn.changes.writeBack(entry);
+      if (entry.isLive()) {
+        entry.access(access);
+      }
+    });
+    accessesOfPart = new LinkedHashMap<>();
+  }
+
+  Space spaceOf(int database) {
     return database == Space.OF_LIBRARIES ? databases.libraries() : databases.space(database);
   }
 

@@ -77,7 +77,7 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
   /// but nothing is deleted or logged, which is for the primary alone (I30).
   public void readOnly() {
     isReadOnly = true;
-    reserved.onlyReads();
+    reserved.readOnly(keyspace());
   }
 
   /// Its commands will change no key, so only exclusive reservations are in its way. Unlike a

@@ -1,5 +1,6 @@
 package io.trivet.storage.txn;
 
+import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
@@ -25,6 +26,10 @@ final class ReservationCheck {
   private @Nullable Claims stepScope;
   private boolean onlyReads;
   private boolean isExempt;
+  private boolean isPartial;
+
+  /// Set for a read-only transaction, which may be on a standby.
+  private @Nullable Keyspace readOnlyKeyspace;
 
   /// @param isLogged false for a transaction that replays or inspects, and is never checked
   ReservationCheck(Reservations table, boolean isLogged) {
@@ -39,6 +44,10 @@ final class ReservationCheck {
     }
     onlyReads = false;
     isExempt = !isLogged;
+    isPartial = false;
+    if (readOnlyKeyspace != null) {
+      readOnlyKeyspace = null;
+    }
   }
 
   void actFor(Reservation reservation) {
@@ -59,12 +68,34 @@ final class ReservationCheck {
     onlyReads = true;
   }
 
+  /// The transaction can change nothing.
+  void readOnly(Keyspace keyspace) {
+    onlyReads = true;
+    readOnlyKeyspace = keyspace;
+  }
+
+  /// The holder has applied only a part of its draft, so the transaction serves no blocked client.
+  void holdsPartialState() {
+    isPartial = true;
+  }
+
+  /// A standby has no reservations that would hide a partly applied draft (T14).
+  private void requireWholeDrafts() {
+    if (readOnlyKeyspace != null
+        && !isExempt
+        && table.isEmpty()
+        && TransactionRecords.hasProgress(readOnlyKeyspace)) {
+      throw new ReadOnlyException();
+    }
+  }
+
   void exempt() {
     isExempt = true;
   }
 
   /// The transaction is about to look at a key for the first time.
   void firstLook(Space space, long key, int keyLength, long hash) {
+    requireWholeDrafts();
     if (!table.isEmpty()
         && !isExempt
         && space.id() != Space.RECORDS_ID
@@ -92,6 +123,9 @@ final class ReservationCheck {
 
   /// A reader becomes a writer.
   void beginWrites(EntrySet entries) {
+    if (isPartial) {
+      throw new ReservedException(Claims.ofShard(LockMode.EXCLUSIVE));
+    }
     for (int i = 0; onlyReads && i < entries.size(); i++) {
       requireChangeable(entries.get(i));
     }
@@ -100,6 +134,7 @@ final class ReservationCheck {
 
   /// The transaction is about to list or to replace keys that it does not name.
   void requireShard(LockMode mode) {
+    requireWholeDrafts();
     if (table.isEmpty() || isExempt) {
       return;
     }

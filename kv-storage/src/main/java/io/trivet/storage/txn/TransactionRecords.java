@@ -3,6 +3,7 @@ package io.trivet.storage.txn;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.table.KeyCounts;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.value.Bytes;
 import java.nio.ByteBuffer;
@@ -16,23 +17,54 @@ import org.jspecify.annotations.Nullable;
 /// treat them as any key, but no client sees them, and no flush, split or eviction deletes them.
 /// Reservations do not cover them.
 ///
-/// A key is the hash tag `{txn}` and the record's id, so all records are in [#SLOT]. Persistent:
-/// never change.
+/// A key is the hash tag `{txn}` and the record's id, so these records are in [#SLOT]. The progress
+/// records of partly applied drafts (ADR 0102) have the tag `{progress}`, so that any copy can
+/// count them without a lookup. Persistent: never change.
 ///
 /// Threads: the transaction's.
 public final class TransactionRecords {
   private static final Bytes TAG = Bytes.utf8("{txn}");
 
-  /// The slot of all records, whichever slots the shard owns.
+  /// The slot of prepare and decision records, whichever slots the shard owns.
   public static final int SLOT = Slot.of(TAG.array());
+
+  private static final Bytes PROGRESS_TAG = Bytes.utf8("{progress}");
+
+  /// The slot of the progress records, in another group of [KeyCounts] than [#SLOT].
+  public static final int PROGRESS_SLOT = Slot.of(PROGRESS_TAG.array());
 
   /// The number of their space.
   public static final int SPACE = Space.RECORDS_ID;
 
   private final OwnedTxn txn;
+  private final Bytes tag;
+  private final int slot;
 
+  /// The prepare and decision records.
   public TransactionRecords(OwnedTxn txn) {
+    this(txn, TAG, SLOT);
+  }
+
+  private TransactionRecords(OwnedTxn txn, Bytes tag, int slot) {
     this.txn = txn;
+    this.tag = tag;
+    this.slot = slot;
+  }
+
+  /// The progress records.
+  public static TransactionRecords ofProgress(OwnedTxn txn) {
+    return new TransactionRecords(txn, PROGRESS_TAG, PROGRESS_SLOT);
+  }
+
+  /// Whether a draft is partly applied. Exact for the keys of the slots that the caller holds.
+  public static boolean hasProgress(Keyspace keyspace) {
+    return keyspace.databases().records().counts().running(PROGRESS_SLOT / KeyCounts.GROUP_SLOTS)
+        > 0;
+  }
+
+  /// The slot of these records.
+  public int slot() {
+    return slot;
   }
 
   /// How many records there are, in memory or on disk. Takes no lock.
@@ -42,8 +74,12 @@ public final class TransactionRecords {
 
   /// The key in [#SPACE] of the record with this id.
   public static Bytes keyOf(Bytes id) {
-    ByteBuffer key = ByteBuffer.allocate(TAG.length() + id.length());
-    return Bytes.of(key.put(TAG.array()).put(id.array()).array());
+    return keyOf(TAG, id);
+  }
+
+  private static Bytes keyOf(Bytes tag, Bytes id) {
+    ByteBuffer key = ByteBuffer.allocate(tag.length() + id.length());
+    return Bytes.of(key.put(tag.array()).put(id.array()).array());
   }
 
   /// The ids of all records. This may read the disk, so the transaction must hold no slot.
@@ -51,13 +87,13 @@ public final class TransactionRecords {
     List<Bytes> ids = new ArrayList<>();
     KeyspaceScan.ofRecords(txn)
         .scanSlot(
-            SLOT,
+            slot,
             Long.MAX_VALUE,
-            (key, _, _) -> ids.add(Bytes.copyOf(key.array(), TAG.length(), key.length())));
+            (key, _, _) -> ids.add(Bytes.copyOf(key.array(), tag.length(), key.length())));
     return ids;
   }
 
-  /// The record with this id, or null; under the lock of [#SLOT].
+  /// The record with this id, or null; under the lock of [#slot].
   ///
   /// @throws ColdMissException if it must be loaded first
   public @Nullable Bytes get(Bytes id) {
@@ -65,7 +101,7 @@ public final class TransactionRecords {
     return entry.isLive() ? entry.valueBytes(0, entry.valueLength()) : null;
   }
 
-  /// Makes sure that [#put] and [#remove] of these ids need no disk; under the lock of [#SLOT].
+  /// Makes sure that [#put] and [#remove] of these ids need no disk; under the lock of [#slot].
   ///
   /// @throws ColdMissException with all that must be loaded first
   public void requireKnown(List<Bytes> ids) {
@@ -83,9 +119,9 @@ public final class TransactionRecords {
   }
 
   private Entry entry(Bytes id) {
-    if (!txn.holds(SLOT)) {
+    if (!txn.holds(slot)) {
       throw new IllegalStateException("transaction records are used without their slot's lock");
     }
-    return txn.lookup().entryInSpace(SPACE, keyOf(id));
+    return txn.lookup().entryInSpace(SPACE, keyOf(tag, id));
   }
 }

@@ -46,6 +46,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Steps change nothing, and a draft is applied whatever has become of time, memory and the
 /// process. `DraftedCommandsTest` compares the commands.
@@ -75,6 +77,7 @@ final class DraftTest {
   private Reservation holder = keyspace().reservations().tryReserve(new Claims());
   private final List<String> heard = new ArrayList<>();
   private int misses;
+  private long maxBatchBytes = DraftBatches.UNLIMITED;
   private boolean isLasting;
 
   DraftTest() throws IOException {}
@@ -195,8 +198,10 @@ final class DraftTest {
     assertThat(keyspace().size(0)).isEqualTo(2);
   }
 
-  @Test
-  void aKeyThatBecomesDueBeforeTheFinishIsChangedAsItWasSeen() throws IOException {
+  @ParameterizedTest
+  @ValueSource(longs = {0, DraftBatches.UNLIMITED})
+  void aKeyThatBecomesDueBeforeTheFinishIsChangedAsItWasSeen(long batchBytes) throws IOException {
+    maxBatchBytes = batchBytes;
     node.change("a", txn -> txn.putString(A, A, txn.nowMs() + 10));
     step(claim(A), txn -> txn.putRange(A, 1, B));
     step(claim(A), txn -> txn.expireAt(A, KeyspaceTxn.NEVER));
@@ -205,8 +210,10 @@ final class DraftTest {
     assertThat(node.get("a")).isEqualTo("ab");
   }
 
-  @Test
-  void aListThatIsEmptiedAndFilledByOneEditorKeepsItsExpiry() throws IOException {
+  @ParameterizedTest
+  @ValueSource(longs = {0, DraftBatches.UNLIMITED})
+  void aListThatIsEmptiedAndFilledByOneEditorKeepsItsExpiry(long batchBytes) throws IOException {
+    maxBatchBytes = batchBytes;
     long expiresAtMs = node.clock.wallMs() + 10;
     node.change(
         "a",
@@ -273,8 +280,11 @@ final class DraftTest {
     assertThat(keyspace().size(0)).isZero();
   }
 
-  @Test
-  void flushesSwapsAndLibrariesFollowTheDatabasesAndNotTheirSpaces() throws IOException {
+  @ParameterizedTest
+  @ValueSource(longs = {0, DraftBatches.UNLIMITED})
+  void flushesSwapsAndLibrariesFollowTheDatabasesAndNotTheirSpaces(long batchBytes)
+      throws IOException {
+    maxBatchBytes = batchBytes;
     node.set("a", "flushed");
     node.change(1, "b", txn -> txn.putString(B, B));
     Claims shard = Claims.ofShard(EXCLUSIVE);
@@ -409,7 +419,12 @@ final class DraftTest {
   }
 
   private long finish() throws IOException {
-    long sequence = run(txn -> draft.apply(txn, holder));
+    DraftBatches batches = draft.batches(holder);
+    long sequence;
+    do {
+      sequence = run(txn -> batches.applyNext(txn, maxBatchBytes));
+      batches.advance();
+    } while (batches.isPartlyApplied());
     holder.release();
     holder = keyspace().reservations().tryReserve(new Claims());
     draft = new Draft(1 << 20);

@@ -12,11 +12,11 @@ import io.trivet.server.crossshard.step.StepCodec;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.thread.RootTask;
 import io.trivet.storage.draft.Draft;
+import io.trivet.storage.draft.DraftBatches;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
-import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +45,7 @@ final class KeyspaceBranch implements DraftBranch {
   private final Draft draft;
   private @Nullable Reservation reservation;
   private @Nullable BranchTask task;
+  private @Nullable DraftBatches batches;
   private boolean hasClock;
   private long nowMs;
   private long readSequence;
@@ -322,13 +323,21 @@ final class KeyspaceBranch implements DraftBranch {
   }
 
   @Override
-  public void markOverdue(boolean isOverdue) {
-    holder().markOverdue(isOverdue ? attempt.home() : Reservation.NO_SHARD);
+  public void markOverdue(int shard) {
+    holder().markOverdue(shard == NOT_OVERDUE ? Reservation.NO_SHARD : shard);
   }
 
   @Override
-  public void apply(OwnedTxn txn, int alsoLocked) {
-    draft.apply(txn, holder(), alsoLocked);
+  public AttemptId attempt() {
+    return attempt;
+  }
+
+  @Override
+  public DraftBatches batches() {
+    if (batches == null) {
+      batches = draft.batches(holder());
+    }
+    return batches;
   }
 
   @Override

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.server.crossshard.protocol.TransactionFrame;
 import io.trivet.storage.cold.Residence;
+import io.trivet.storage.draft.DraftBatches;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
@@ -17,12 +18,16 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Appends the protocol's frames in one epoch. A frame that cannot be appended now is tried again
 /// until the epoch ends, and never refused (T10).
+///
+/// Before each further batch of a large draft, it lets eviction and the standbys catch up, so that
+/// no copy has to keep or to replay many batches at once (ADR 0102).
 ///
 /// Threads: the shard's, except for [#open] and [#stop]. Bounded by the attempts in progress, each
 /// of which has one frame at a time.
@@ -33,12 +38,20 @@ final class FrameAppender {
   private static final long LONGEST_RETRY_NS = MILLISECONDS.toNanos(16);
   private static final long FAILED_LOAD_RETRY_NS = MILLISECONDS.toNanos(1_000);
 
+  /// A standby that is slower holds up a draft for at most so long per batch.
+  private static final long STANDBY_WAIT_NS = MILLISECONDS.toNanos(2_000);
+
+  /// A batch whose keys could not be loaded together is tried with this part of its limit.
+  private static final int SHRINK_FACTOR = 16;
+
   private static final class Pending {
     final FrameContent content;
     final LongConsumer appended;
 
     /// The keys that were loaded for it, which stay in memory until it is appended.
     final Set<ColdKey> kept = new LinkedHashSet<>();
+
+    long maxBatchBytes = DraftBatches.UNLIMITED;
 
     Pending(TransactionFrame frame, LongConsumer appended) {
       this.content = new FrameContent(frame);
@@ -52,14 +65,27 @@ final class FrameAppender {
   private final FrameRunner runner;
   private final AgentScheduler thread;
   private final Residence residence;
+  private final LongSupplier standbysApplied;
   private final List<Pending> waiting = new ArrayList<>();
   private final Set<Pending> pinning = new LinkedHashSet<>();
   private long retryNs = FIRST_RETRY_NS;
+
+  /// The end of the WAL before the latest batch: the standbys may be one batch behind.
+  private long beforeLastBatch;
+
   private boolean isWriteScheduled;
   private volatile boolean isOpen;
   private volatile boolean isStopped;
 
-  FrameAppender(int shard, int epoch, Storage storage, FrameRunner runner, AgentScheduler thread) {
+  /// @param standbysApplied the sequence that all standbys which follow closely have applied
+  FrameAppender(
+      int shard,
+      int epoch,
+      Storage storage,
+      FrameRunner runner,
+      AgentScheduler thread,
+      LongSupplier standbysApplied) {
+    this.standbysApplied = standbysApplied;
     this.shard = shard;
     this.epoch = epoch;
     this.storage = storage;
@@ -80,7 +106,26 @@ final class FrameAppender {
 
   /// See [io.trivet.server.crossshard.protocol.ShardLog#append].
   void append(TransactionFrame frame, LongConsumer appended) {
-    attempt(new Pending(frame, appended));
+    Pending pending = new Pending(frame, appended);
+    if (pending.content.continuesDraft()) {
+      long sequence = beforeLastBatch;
+      long deadlineNs = thread.nowNs() + STANDBY_WAIT_NS;
+      thread.after(0, () -> pace(pending, sequence, deadlineNs));
+    } else {
+      attempt(pending);
+    }
+  }
+
+  /// It continues even if eviction gives up: the loads of a batch have their own bound.
+  private void pace(Pending frame, long sequence, long deadlineNs) {
+    if (isStopped) {
+      return;
+    }
+    if (standbysApplied.getAsLong() < sequence && thread.nowNs() - deadlineNs < 0) {
+      thread.after(FIRST_RETRY_NS, () -> pace(frame, sequence, deadlineNs));
+    } else {
+      runner.awaitRoom(NoRoomException.ofTransaction(0), _ -> thread.execute(() -> attempt(frame)));
+    }
   }
 
   private void attempt(Pending frame) {
@@ -91,9 +136,14 @@ final class FrameAppender {
       retryLater(frame);
       return;
     }
+    if (storage.keyspace().allowsFormat4() || frame.content.continuesDraft()) {
+      frame.maxBatchBytes =
+          Math.min(frame.maxBatchBytes, DraftBatches.limitFor(storage.evictor().limitBytes()));
+    }
+    long before = storage.log().appendedSequence();
     long sequence;
     try {
-      sequence = runner.commit(frame.content::write);
+      sequence = runner.commit(txn -> frame.content.write(txn, frame.maxBatchBytes));
     } catch (ColdMissException miss) {
       load(frame, miss.keys());
       return;
@@ -103,6 +153,10 @@ final class FrameAppender {
     } catch (SlotTakenException _) {
       retryLater(frame);
       return;
+    }
+    frame.content.committed();
+    if (frame.content.continuesDraft()) {
+      beforeLastBatch = before;
     }
     releaseKept(frame);
     long end = sequence == 0 ? storage.appendEmptyFrame(epoch) : sequence;
@@ -147,12 +201,17 @@ final class FrameAppender {
       attempt(frame);
       return;
     }
+    releaseKept(frame);
+    if (frame.maxBatchBytes != DraftBatches.UNLIMITED && frame.maxBatchBytes > 0) {
+      frame.maxBatchBytes /= SHRINK_FACTOR;
+      attempt(frame);
+      return;
+    }
     LOG.error(
         "cannot load the keys of a transaction across shards; they stay reserved, and the load is"
             + " repeated every second shard={} reason={}",
         shard,
         failure.getMessage());
-    releaseKept(frame);
     thread.after(FAILED_LOAD_RETRY_NS, () -> attempt(frame));
   }
 

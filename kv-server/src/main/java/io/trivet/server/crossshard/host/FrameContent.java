@@ -1,5 +1,6 @@
 package io.trivet.server.crossshard.host;
 
+import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.LogPosition;
 import io.trivet.server.crossshard.protocol.RecordCodec;
 import io.trivet.server.crossshard.protocol.TransactionFrame;
@@ -46,20 +47,56 @@ final class FrameContent {
     return (int) Math.min(Integer.MAX_VALUE, bytes);
   }
 
+  /// Whether it applies the next batch of a draft that earlier frames have begun.
+  boolean continuesDraft() {
+    return applied != null && applied.isPartlyApplied();
+  }
+
   /// Makes all changes in a transaction that holds no slot yet. A draft keeps an undo; without one,
   /// nothing is changed before the last possible cold miss.
-  void write(OwnedTxn txn) {
-    if (applied != null) {
-      applied.apply(txn, TransactionRecords.SLOT);
-    } else {
+  ///
+  /// @param maxBatchBytes see [io.trivet.storage.draft.DraftBatches#applyNext]
+  void write(OwnedTxn txn, long maxBatchBytes) {
+    List<Bytes> removed = deleted;
+    if (applied == null) {
       txn.lock(TransactionRecords.SLOT);
+    } else if (!applied.batches().applyNext(txn, maxBatchBytes)) {
+      storeProgress(txn, applied);
+      removed = List.of();
+    } else if (continuesDraft()) {
+      TransactionRecords.ofProgress(txn).remove(RecordCodec.key(applied.attempt()));
+      removed = isAtHome() ? List.of(RecordCodec.homeDraftKey(applied.attempt())) : deleted;
     }
     TransactionRecords records = new TransactionRecords(txn);
-    records.requireKnown(deleted);
+    records.requireKnown(removed);
     if (stored != null) {
       records.put(stored.id, stored.value);
     }
-    deleted.forEach(records::remove);
+    removed.forEach(records::remove);
     dependencies.forEach(on -> txn.dependOn(on.shard(), on.epoch(), on.sequence()));
+  }
+
+  private void storeProgress(OwnedTxn txn, DraftBranch branch) {
+    AttemptId id = branch.attempt();
+    TransactionRecord progress =
+        new TransactionRecord.Progress(id, branch.batches().nextPosition());
+    TransactionRecords.ofProgress(txn).put(RecordCodec.key(id), RecordCodec.encode(progress));
+    if (isAtHome() && !continuesDraft()) {
+      TransactionRecord draft =
+          new TransactionRecord.Prepare(id, Math.max(0, txn.nowMs()), List.of(), branch.draft());
+      new TransactionRecords(txn).put(RecordCodec.homeDraftKey(id), RecordCodec.encode(draft));
+    }
+  }
+
+  /// Any other shard that applies a draft has a prepare record to delete.
+  private boolean isAtHome() {
+    return deleted.isEmpty();
+  }
+
+  /// The transaction of [#write] has committed.
+  void committed() {
+    if (applied != null) {
+      applied.batches().advance();
+    }
   }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +60,8 @@ public final class HostedEpoch {
       TransactionHost host,
       Function<RunningShard, Transport> transports,
       GroupConfig appointed,
-      LongConsumer requestDurable) {
+      LongConsumer requestDurable,
+      LongSupplier standbysApplied) {
     ShardState state = appointed.shard();
     SlotRange slots = state == null ? host.slotsInMap().get() : state.range();
     this.host = host;
@@ -68,7 +70,13 @@ public final class HostedEpoch {
     this.shard = new RunningShard(host.shard(), appointed.epoch(), slots, host.loop());
     this.forcedEpoch = mayHaveLostRecords(host, appointed) ? appointed.forcedEpoch() : 0;
     this.appender =
-        new FrameAppender(host.shard(), appointed.epoch(), host.storage(), host.frames(), thread);
+        new FrameAppender(
+            host.shard(),
+            appointed.epoch(),
+            host.storage(),
+            host.frames(),
+            thread,
+            standbysApplied);
     this.waits = new CommitWaits(host.gate(), thread, requestDurable);
   }
 
@@ -82,10 +90,16 @@ public final class HostedEpoch {
   /// transport.
   ///
   /// @param requestDurable has every in-sync copy fsync up to a sequence; [#durable] follows
+  /// @param standbysApplied the sequence that all standbys which follow closely have applied
   public static @Nullable HostedEpoch of(
-      TransactionHost host, GroupConfig appointed, LongConsumer requestDurable) {
+      TransactionHost host,
+      GroupConfig appointed,
+      LongConsumer requestDurable,
+      LongSupplier standbysApplied) {
     Function<RunningShard, Transport> transports = host.registry().transports();
-    return transports == null ? null : new HostedEpoch(host, transports, appointed, requestDurable);
+    return transports == null
+        ? null
+        : new HostedEpoch(host, transports, appointed, requestDurable, standbysApplied);
   }
 
   /// Starts the protocol from the stored records. The whole WAL must be applied and committed.

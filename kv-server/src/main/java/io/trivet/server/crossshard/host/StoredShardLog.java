@@ -33,10 +33,13 @@ final class StoredShardLog implements ShardLog {
   /// Reads all records while nothing changes them. May wait for the disk and for memory.
   static List<Bytes> readRecords(Storage storage) throws IOException {
     try (OwnedTxn txn = OwnedTxn.unlogged(storage.keyspace())) {
-      txn.begin(0, 0);
       List<Bytes> records = new ArrayList<>();
-      for (Bytes id : new TransactionRecords(txn).ids()) {
-        records.add(read(storage, txn, id));
+      for (TransactionRecords kind :
+          List.of(new TransactionRecords(txn), TransactionRecords.ofProgress(txn))) {
+        txn.begin(0, 0);
+        for (Bytes id : kind.ids()) {
+          records.add(read(storage, txn, kind, id));
+        }
       }
       return records;
     } catch (UncheckedIOException e) {
@@ -44,14 +47,15 @@ final class StoredShardLog implements ShardLog {
     }
   }
 
-  private static Bytes read(Storage storage, OwnedTxn txn, Bytes id) throws StoreException {
+  private static Bytes read(Storage storage, OwnedTxn txn, TransactionRecords kind, Bytes id)
+      throws StoreException {
     while (true) {
       ColdMissException miss;
       txn.begin(0, 0);
       txn.inspect();
-      txn.lock(TransactionRecords.SLOT);
+      txn.lock(kind.slot());
       try {
-        return Objects.requireNonNull(new TransactionRecords(txn).get(id), "a listed record");
+        return Objects.requireNonNull(kind.get(id), "a listed record");
       } catch (ColdMissException e) {
         miss = e;
       } finally {

@@ -227,11 +227,12 @@ final class HomeAttempt implements Execution {
     List<Integer> writers = prepares.stream().map(LogPosition::shard).toList();
     Decision record = writers.isEmpty() ? null : new Decision(id, writers);
     request.deciding();
-    context.append(
-        new TransactionFrame(own.branch(), record, List.of(), prepares),
+    own.decide(
+        record,
+        prepares,
         position -> {
           request.decided(position.sequence());
-          own.end();
+
           awaitCommit(record, position);
         });
   }

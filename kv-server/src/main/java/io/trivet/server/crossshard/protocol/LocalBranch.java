@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: calls and callbacks are on the shard's thread.
 public interface LocalBranch {
+  /// For [#markOverdue].
+  int NOT_OVERDUE = -1;
 
   /// Reserves all claims at one instant or none, and then checks the watches.
   ///
@@ -48,9 +50,17 @@ public interface LocalBranch {
   /// @return null on success
   @Nullable Refusal secureRoom();
 
-  /// While a branch is overdue, commands that need its keys get SHARDDOWN for the attempt's home
-  /// instead of waiting, and so do those that already wait.
-  void markOverdue(boolean isOverdue);
+  /// Whether frames have applied some of the draft, and further ones must apply the rest (T14).
+  boolean isPartlyApplied();
+
+  /// For a restored branch: skips what the frames of an earlier epoch have applied.
+  void resumeAt(long position);
+
+  /// While a branch is overdue, commands that need its keys get SHARDDOWN instead of waiting, and
+  /// so do those that already wait.
+  ///
+  /// @param shard the one that keeps the attempt from ending; [#NOT_OVERDUE] removes the mark
+  void markOverdue(int shard);
 
   /// Ends any wait or step, and frees the reservations, the draft and the room. The last call.
   void release();

@@ -31,8 +31,10 @@ final class Participant {
   }
 
   /// Reserves a record's claims again, and asks its home for the outcome (T7).
-  void recover(Prepare record) {
-    add(record.attempt(), context.environment.branches().restore(record)).resume(record);
+  ///
+  /// @param position of its progress record, which makes it finish without asking; 0 if it has none
+  void recover(Prepare record, long position) {
+    add(record.attempt(), context.environment.branches().restore(record)).resume(record, position);
   }
 
   void execute(Transport.Connection from, Execute request) {

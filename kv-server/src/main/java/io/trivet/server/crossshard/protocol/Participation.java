@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 /// HOLDING -> RESERVING -> EXECUTING -+-> HOLDING
 ///                                    +-> CONFIRMING -> ENDED
+///                                    +-> DECIDING (at home) -> [FINISHING] -> ENDED
 ///                                    +-> APPENDING -> SYNCING -> PREPARED -> FINISHING -> ENDED
 /// ```
 ///
@@ -44,6 +46,7 @@ final class Participation {
     APPENDING,
     SYNCING,
     PREPARED,
+    DECIDING,
     FINISHING,
     ENDED
   }
@@ -69,7 +72,7 @@ final class Participation {
   private long silentAtNs;
 
   private long preparedAtMs;
-  private boolean isOverdue;
+  private int overdueShard = LocalBranch.NOT_OVERDUE;
   private boolean isAbortPending;
 
   Participation(ShardContext context, Participant participant, AttemptId id, LocalBranch branch) {
@@ -81,12 +84,17 @@ final class Participation {
   }
 
   /// Continues from a record of an earlier epoch.
-  void resume(Prepare record) {
+  void resume(Prepare record, long position) {
     enter(State.PREPARED);
     claims.addAll(record.claims());
     preparedAtMs = record.preparedAtMs();
     heardNs = context.nowNs();
-    inquire();
+    if (position == 0) {
+      inquire();
+    } else {
+      branch.resumeAt(position);
+      finish(List.of(), _ -> acknowledge());
+    }
   }
 
   LocalBranch branch() {
@@ -101,7 +109,7 @@ final class Participation {
   /// Whether a prepare record exists or is about to.
   boolean hasRecord() {
     return switch (state) {
-      case HOLDING, RESERVING, EXECUTING, CONFIRMING, ENDED -> false;
+      case HOLDING, RESERVING, EXECUTING, CONFIRMING, DECIDING, ENDED -> false;
       case APPENDING, SYNCING, PREPARED, FINISHING -> true;
     };
   }
@@ -111,12 +119,12 @@ final class Participation {
   }
 
   boolean isOverdue() {
-    return isOverdue;
+    return overdueShard != LocalBranch.NOT_OVERDUE;
   }
 
   PreparedTransaction describe() {
     long ageMs = Math.max(0, context.environment.wallMs().getAsLong() - preparedAtMs);
-    return new PreparedTransaction(id, context.shard(), ageMs, isOverdue, List.copyOf(claims));
+    return new PreparedTransaction(id, context.shard(), ageMs, isOverdue(), List.copyOf(claims));
   }
 
   /// Starts on a request; it must be [holding][#isHolding].
@@ -218,14 +226,57 @@ final class Participation {
   /// Applies the draft, unless that has begun (T9).
   void commit(LogPosition decision) {
     if (state == State.PREPARED) {
-      enter(State.FINISHING);
-      context.append(
-          new TransactionFrame(branch, null, List.of(id), List.of(decision)),
-          _ -> {
-            end();
-            participant.acknowledge(id);
-          });
+      finish(List.of(decision), _ -> acknowledge());
     }
+  }
+
+  /// At home: appends the frame that commits the attempt (T6), and then any further batches.
+  ///
+  /// @param record null if no other shard writes
+  /// @param decided gets the position of that first frame
+  void decide(
+      TransactionRecord.@Nullable Decision record,
+      List<LogPosition> prepares,
+      Consumer<LogPosition> decided) {
+    enter(State.DECIDING);
+    context.append(
+        new TransactionFrame(branch, record, List.of(), prepares),
+        position -> {
+          if (branch.isPartlyApplied()) {
+            preparedAtMs = Math.max(0, context.environment.wallMs().getAsLong());
+            finish(List.of(), _ -> {});
+          } else {
+            end();
+          }
+          decided.accept(position);
+        });
+  }
+
+  /// Appends frames until the whole draft is applied, and ends. Only the first needs the
+  /// dependencies, because a restore keeps a prefix of each WAL (T13).
+  private void finish(List<LogPosition> dependencies, Consumer<LogPosition> finished) {
+    enter(State.FINISHING);
+    markOverdue(LocalBranch.NOT_OVERDUE);
+    context.append(
+        new TransactionFrame(branch, null, isAtHome() ? List.of() : List.of(id), dependencies),
+        position -> {
+          if (branch.isPartlyApplied()) {
+            finish(List.of(), finished);
+          } else {
+            end();
+            finished.accept(position);
+          }
+        });
+  }
+
+  private void acknowledge() {
+    if (!isAtHome()) {
+      participant.acknowledge(id);
+    }
+  }
+
+  private boolean isAtHome() {
+    return id.home() == context.shard();
   }
 
   /// Tells the operator where to look for half a transaction. Keys are never logged.
@@ -261,21 +312,26 @@ final class Participation {
         enter(State.FINISHING);
         context.append(TransactionFrame.deleting(List.of(id), List.of()), _ -> end());
       }
-      case FINISHING, ENDED -> {}
+      case DECIDING, FINISHING, ENDED -> {}
     }
   }
 
   /// See [ShardTransactions#resolve].
   void resolve(boolean commits, Runnable durable) {
-    if (state == State.PREPARED && isOverdue) {
-      enter(State.FINISHING);
-      context.append(
-          new TransactionFrame(commits ? branch : null, null, List.of(id), List.of()),
-          position -> {
-            end();
-            context.whenDurable(position, durable);
-          });
+    if (state != State.PREPARED || !isOverdue()) {
+      return;
     }
+    if (commits) {
+      finish(List.of(), position -> context.whenDurable(position, durable));
+      return;
+    }
+    enter(State.FINISHING);
+    context.append(
+        TransactionFrame.deleting(List.of(id), List.of()),
+        position -> {
+          end();
+          context.whenDurable(position, durable);
+        });
   }
 
   /// Answers only while a request is in progress, so that home notices a lost request or reply.
@@ -289,7 +345,7 @@ final class Participation {
   private void heard() {
     heardNs = context.nowNs();
     silentAtNs = heardNs + ShardContext.SILENCE_NS;
-    markOverdue(false);
+    markOverdue(LocalBranch.NOT_OVERDUE);
   }
 
   void disconnected(Transport.Connection closed) {
@@ -309,11 +365,15 @@ final class Participation {
     if (!hasRecord() && connection.isTransferring()) {
       heard();
     }
-    if (id.home() != context.shard() && context.isDue(silentAtNs)) {
+    if (!isAtHome() && context.isDue(silentAtNs)) {
       homeIsSilent();
     }
-    if (hasRecord() && context.isDue(heardNs + timeoutNs)) {
-      markOverdue(true);
+    if (state == State.DECIDING || state == State.FINISHING || isAbortPending) {
+      // Only this shard's WAL is awaited, and each batch restarts the time.
+      markOverdue(
+          context.isDue(stateSinceNs + timeoutNs) ? context.shard() : LocalBranch.NOT_OVERDUE);
+    } else if (hasRecord() && context.isDue(heardNs + timeoutNs)) {
+      markOverdue(id.home());
     }
   }
 
@@ -321,7 +381,7 @@ final class Participation {
   private @Nullable Refusal lateness(long timeoutNs) {
     long elapsedNs = context.nowNs() - stateSinceNs;
     return switch (state) {
-      case HOLDING, RESERVING, PREPARED, FINISHING, ENDED -> null;
+      case HOLDING, RESERVING, PREPARED, DECIDING, FINISHING, ENDED -> null;
       case EXECUTING ->
           elapsedNs >= MILLISECONDS.toNanos(context.limits().executionMs())
               ? new Outcome.TimedOut()
@@ -344,10 +404,10 @@ final class Participation {
     context.send(id.home(), new Inquiry(id));
   }
 
-  private void markOverdue(boolean overdue) {
-    if (isOverdue != overdue) {
-      isOverdue = overdue;
-      branch.markOverdue(overdue);
+  private void markOverdue(int shard) {
+    if (overdueShard != shard) {
+      overdueShard = shard;
+      branch.markOverdue(shard);
     }
   }
 

@@ -3,6 +3,7 @@ package io.trivet.server.crossshard.protocol;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.crossshard.protocol.TransactionRecord.Decision;
 import io.trivet.server.crossshard.protocol.TransactionRecord.Prepare;
+import io.trivet.server.crossshard.protocol.TransactionRecord.Progress;
 import io.trivet.storage.value.Bytes;
 
 /// The stored bytes of a [TransactionRecord]: a type byte and the fields of [FieldEncoder].
@@ -11,18 +12,26 @@ import io.trivet.storage.value.Bytes;
 /// |---|---|---|
 /// | 1 | prepare | attempt, wall clock ms u64, list of claims, draft bytes |
 /// | 2 | decision | attempt, list of shards u32 |
+/// | 3 | progress | attempt, position u64 |
 ///
-/// The key is the attempt field. The WAL and the checkpoint supply checksums. An unknown type is an
-/// error. Persistent: never change, never reuse.
+/// The key is the attempt field, followed by the type byte for home's own prepare record. The WAL
+/// and the checkpoint supply checksums. An unknown type is an error. Persistent: never change,
+/// never reuse.
 public final class RecordCodec {
   private static final int PREPARE = 1;
   private static final int DECISION = 2;
+  private static final int PROGRESS = 3;
 
   private RecordCodec() {}
 
   /// The key under which an attempt's record is stored.
   public static Bytes key(AttemptId attempt) {
     return FieldEncoder.encode(out -> out.attempt(attempt));
+  }
+
+  /// The key of home's own prepare record, which exists beside its decision.
+  public static Bytes homeDraftKey(AttemptId attempt) {
+    return FieldEncoder.encode(out -> out.attempt(attempt).u8(PREPARE));
   }
 
   /// The value that is stored.
@@ -44,6 +53,8 @@ public final class RecordCodec {
               .u8(DECISION)
               .attempt(decision.attempt())
               .list(decision.writers(), FieldEncoder::u32);
+      case Progress progress ->
+          fields.u8(PROGRESS).attempt(progress.attempt()).u64(progress.position());
     }
   }
 
@@ -56,6 +67,7 @@ public final class RecordCodec {
           case PREPARE ->
               new Prepare(in.attempt(), in.u64(), in.list(FieldDecoder::claim), in.bytes());
           case DECISION -> new Decision(in.attempt(), in.list(FieldDecoder::u32));
+          case PROGRESS -> new Progress(in.attempt(), in.u64());
           default -> throw new MalformedTransactionException("unknown record type " + type);
         };
     in.requireEnd();

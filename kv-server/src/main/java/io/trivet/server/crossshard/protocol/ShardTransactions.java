@@ -17,9 +17,12 @@ import io.trivet.server.crossshard.protocol.TransactionMessage.Refused;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Working;
 import io.trivet.server.crossshard.protocol.TransactionRecord.Decision;
 import io.trivet.server.crossshard.protocol.TransactionRecord.Prepare;
+import io.trivet.server.crossshard.protocol.TransactionRecord.Progress;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /// The commit protocol of one shard's primary, for one epoch (ADR 0089).
 ///
@@ -60,15 +63,18 @@ public final class ShardTransactions {
       throws MalformedTransactionException {
     List<Prepare> prepares = new ArrayList<>();
     List<Decision> decided = new ArrayList<>();
+    Map<AttemptId, Long> positions = new HashMap<>();
     for (Bytes stored : environment.log().records()) {
       switch (RecordCodec.decode(stored)) {
         case Prepare prepare -> prepares.add(prepare);
         case Decision decision -> decided.add(decision);
+        case Progress progress -> positions.put(progress.attempt(), progress.position());
       }
     }
     ShardTransactions started = new ShardTransactions(environment);
     started.handle(() -> {
-      prepares.forEach(started.participant::recover);
+      prepares.forEach(
+          each -> started.participant.recover(each, positions.getOrDefault(each.attempt(), 0L)));
       started.decisions.recover(decided);
     });
     return started;

@@ -3,13 +3,15 @@ package io.trivet.server.crossshard.protocol;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 
-/// The state of an attempt that survives a failover. A shard has at most one record per attempt.
+/// The state of an attempt that survives a failover. A shard has at most one of each kind per
+/// attempt.
 public sealed interface TransactionRecord {
 
   /// The attempt, which is also the record's key.
   AttemptId attempt();
 
-  /// A writer's promise to apply its draft if home decides so (T7).
+  /// A writer's promise to apply its draft if home decides so (T7). Home stores its own draft in
+  /// this form only together with a [Progress].
   ///
   /// @param preparedAtMs by the wall clock; only for monitoring
   /// @param claims all of the attempt's reservations on this shard, including shared ones (T5)
@@ -21,4 +23,10 @@ public sealed interface TransactionRecord {
   ///
   /// @param writers the other shards that have prepared
   record Decision(AttemptId attempt, List<Integer> writers) implements TransactionRecord {}
+
+  /// The draft of the attempt's [Prepare] is committed and partly applied (T14). From peer version
+  /// 4 on.
+  ///
+  /// @param position see [LocalBranch#resumeAt]
+  record Progress(AttemptId attempt, long position) implements TransactionRecord {}
 }

@@ -14,9 +14,9 @@ import io.trivet.server.crossshard.step.StepResult;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.storage.draft.DraftBatches;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.page.PageLimits;
-import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import java.util.List;
@@ -104,10 +104,17 @@ final class BranchDriver {
 
   /// Applies the draft in one frame, loading what that needs; returns its sequence, or 0.
   long apply() {
+    return applyBatch(DraftBatches.UNLIMITED);
+  }
+
+  /// The same for the next batch.
+  long applyBatch(long maxBytes) {
+    DraftBatches batches = ((DraftBranch) branch).batches();
     while (true) {
       try {
-        return node.frames()
-            .commit(txn -> ((DraftBranch) branch).apply(txn, TransactionRecords.SLOT));
+        long sequence = node.frames().commit(txn -> batches.applyNext(txn, maxBytes));
+        batches.advance();
+        return sequence;
       } catch (ColdMissException miss) {
         node.frames().load(miss.keys(), failure -> assertThat(failure).isNull());
         node.settle();

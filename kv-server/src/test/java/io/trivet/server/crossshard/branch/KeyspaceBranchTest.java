@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.SlotRange;
 import io.trivet.server.crossshard.protocol.Claim;
+import io.trivet.server.crossshard.protocol.LocalBranch;
 import io.trivet.server.crossshard.protocol.Outcome;
 import io.trivet.server.crossshard.protocol.Refusal;
 import io.trivet.server.crossshard.protocol.ShardBranches;
@@ -307,7 +308,7 @@ final class KeyspaceBranchTest {
     client.send("GET", "k");
     assertThat(waiting.reserve(true, List.of(), shared("k"))).isNull();
 
-    prepared.branch.markOverdue(true);
+    prepared.branch.markOverdue(BranchDriver.HOME);
     assertThat(waiting.outcome()).isEqualTo(new Outcome.ShardDown(BranchDriver.HOME));
     assertThat(client.take()).startsWith("-SHARDDOWN");
     for (String command :
@@ -321,7 +322,7 @@ final class KeyspaceBranchTest {
     assertThat(client.ask("EXEC")).contains("SHARDDOWN");
     assertThat(client.ask("GET", "free")).isEqualTo(NIL);
 
-    prepared.branch.markOverdue(false);
+    prepared.branch.markOverdue(LocalBranch.NOT_OVERDUE);
     assertThat(client.ask("GET", "k")).isEmpty();
     prepared.branch.release();
     assertThat(client.take()).isEqualTo(NIL);

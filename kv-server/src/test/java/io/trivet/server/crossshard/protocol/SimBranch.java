@@ -17,7 +17,10 @@ final class SimBranch implements LocalBranch {
 
   final AttemptId attempt;
   final List<Claim> claims = new ArrayList<>();
-  boolean isOverdue;
+  int overdueShard = NOT_OVERDUE;
+
+  /// How many effects are in frames.
+  int position;
 
   private final SimPrimary primary;
   private final SimCluster cluster;
@@ -163,7 +166,20 @@ final class SimBranch implements LocalBranch {
   List<Effect> apply() {
     check(!isReleased, "T3: applies a draft after releasing its keys");
     check(hasRoom, "T10: applies a draft without having set aside room");
-    return List.copyOf(effects);
+    int from = position;
+    position = cluster.appliesInBatches ? Math.min(from + 1, effects.size()) : effects.size();
+    return List.copyOf(effects.subList(from, position));
+  }
+
+  @Override
+  public boolean isPartlyApplied() {
+    return position > 0 && position < effects.size();
+  }
+
+  @Override
+  public void resumeAt(long applied) {
+    cluster.count(SimEvent.FINISH_RESUMED);
+    position = cluster.has(TransactionPlant.RESUMED_FINISH_STARTS_OVER) ? 0 : (int) applied;
   }
 
   @Override
@@ -191,9 +207,9 @@ final class SimBranch implements LocalBranch {
   }
 
   @Override
-  public void markOverdue(boolean overdue) {
+  public void markOverdue(int shard) {
     check(!isReleased, "is marked after its release");
-    isOverdue = overdue;
+    overdueShard = shard;
     primary.reservations.serveQueue();
   }
 

@@ -73,6 +73,7 @@ final class SimChecks {
     return primary.timers == 0
         && primary.reservations.isEmpty()
         && primary.data.records.isEmpty()
+        && primary.data.unfinished.isEmpty()
         && primary.transactions.isDrained();
   }
 

@@ -30,6 +30,9 @@ final class SimCluster {
   /// Whether a fault has lost a committed write, as the shards' policy allows.
   boolean hasLostCommitted;
 
+  /// Whether each effect of a draft takes a frame of its own.
+  boolean appliesInBatches;
+
   private final TreeMap<Long, ShardRanges> rangesSinceNs = new TreeMap<>();
   private boolean isHealed;
   private long instants;

@@ -9,6 +9,7 @@ import java.util.Map;
 /// The keyspace and the records that result from a shard's frames.
 final class SimData {
   final Map<AttemptId, TransactionRecord> records = new LinkedHashMap<>();
+  final Map<AttemptId, SimFrame.Batch> unfinished = new LinkedHashMap<>();
 
   private final SlotRange slots;
   private final List<SimFrame.Effect> effects = new ArrayList<>();
@@ -36,6 +37,10 @@ final class SimData {
       records.put(frame.stored().attempt(), frame.stored());
     }
     frame.deleted().forEach(records::remove);
+    SimFrame.Batch batch = frame.batch();
+    if (batch != null) {
+      unfinished.compute(batch.draft().attempt(), (_, _) -> batch.position() > 0 ? batch : null);
+    }
   }
 
   boolean owns(int key) {

@@ -16,7 +16,13 @@ record SimFrame(
     List<Effect> effects,
     @Nullable TransactionRecord stored,
     List<AttemptId> deleted,
-    List<LogPosition> dependencies) {
+    List<LogPosition> dependencies,
+    @Nullable Batch batch) {
+
+  /// How far a frame has applied a draft.
+  ///
+  /// @param position 0 if the draft is now applied as a whole
+  record Batch(TransactionRecord.Prepare draft, int position) {}
 
   enum Kind {
     /// Effects without a record.

@@ -108,7 +108,14 @@ final class SimLog implements ShardLog {
 
   @Override
   public List<Bytes> records() {
-    return primary.data.records.values().stream().map(RecordCodec::encode).toList();
+    List<TransactionRecord> all = new ArrayList<>(primary.data.records.values());
+    primary.data.unfinished.forEach((id, batch) -> {
+      all.add(new TransactionRecord.Progress(id, batch.position()));
+      if (id.home() == primary.shard.number) {
+        all.add(batch.draft());
+      }
+    });
+    return all.stream().map(RecordCodec::encode).toList();
   }
 
   @Override
@@ -117,6 +124,8 @@ final class SimLog implements ShardLog {
       appended.accept(0);
     } else if (heldUntilNs > cluster.world.nowNs()) {
       primary.later(heldUntilNs - cluster.world.nowNs(), () -> append(frame, appended));
+    } else if (frame.applied() != null && frame.applied().isPartlyApplied()) {
+      primary.later(cluster.world.between(0, 60 * MS), () -> appendNow(frame, appended));
     } else if (primary.isServing()) {
       primary.soon(() -> appendNow(frame, appended));
     }
@@ -145,14 +154,25 @@ final class SimLog implements ShardLog {
           case FORGETTING_LACKS_DEPENDENCIES -> kind == Kind.DELETION;
           default -> false;
         };
+    List<SimFrame.Effect> effects = List.of();
+    SimFrame.Batch batch = null;
+    if (frame.applied() instanceof SimBranch branch) {
+      effects = branch.apply();
+      batch =
+          new SimFrame.Batch(
+              new TransactionRecord.Prepare(
+                  branch.attempt, 0, List.copyOf(branch.claims), branch.draft()),
+              branch.isPartlyApplied() ? branch.position : 0);
+    }
     return new SimFrame(
         kind,
         primary.epoch,
         cluster.world.nowNs(),
-        frame.applied() instanceof SimBranch branch ? branch.apply() : List.of(),
+        effects,
         frame.stored(),
-        frame.deleted(),
-        lacksDependencies ? List.of() : frame.dependencies());
+        batch != null && batch.position() > 0 ? List.of() : frame.deleted(),
+        lacksDependencies ? List.of() : frame.dependencies(),
+        batch);
   }
 
   private void sync(int end) {

@@ -33,8 +33,8 @@ final class SimReservations {
     boolean isBlocked = ahead.stream().anyMatch(other -> conflict(other.claims, request.claims));
     for (SimBranch holder : holders) {
       if (holder != request.branch && conflict(holder.claims, request.claims)) {
-        if (holder.isOverdue) {
-          return () -> request.refused.accept(new Outcome.ShardDown(holder.attempt.home()));
+        if (holder.overdueShard != LocalBranch.NOT_OVERDUE) {
+          return () -> request.refused.accept(new Outcome.ShardDown(holder.overdueShard));
         }
         isBlocked = true;
       }

@@ -88,8 +88,12 @@ final class SimRestores {
     List<Effect> effects = new ArrayList<>();
     for (SimData data : restored) {
       effects.addAll(data.effects());
+      for (SimFrame.Batch batch : data.unfinished.values()) {
+        Effect.decode(batch.draft().draft()).stream().skip(batch.position()).forEach(effects::add);
+      }
       for (TransactionRecord record : data.records.values()) {
         if (record instanceof TransactionRecord.Prepare prepare
+            && !data.unfinished.containsKey(prepare.attempt())
             && restored.get(prepare.attempt().home() - 1).records.containsKey(prepare.attempt())) {
           effects.addAll(Effect.decode(prepare.draft()));
           cluster.count(SimEvent.RESTORE_RESOLVED_A_RECORD);

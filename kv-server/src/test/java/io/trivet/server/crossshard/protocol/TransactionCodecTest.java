@@ -57,6 +57,17 @@ final class TransactionCodecTest {
           new Prepare(ID, 1_700_000_000_000L, CLAIMS, Bytes.utf8("draft")),
           new Decision(ID, List.of(1, 2)));
 
+  @Test
+  void theRecordsOfAPartlyAppliedDraftStayAsTheyAre() throws MalformedTransactionException {
+    TransactionRecord progress = new TransactionRecord.Progress(ID, 0x102);
+    String id = HexFormat.of().formatHex(RecordCodec.key(ID).array());
+
+    assertThat(HexFormat.of().formatHex(RecordCodec.encode(progress).array()))
+        .isEqualTo("03" + id + "0000000000000102");
+    assertThat(RecordCodec.decode(RecordCodec.encode(progress))).isEqualTo(progress);
+    assertThat(HexFormat.of().formatHex(RecordCodec.homeDraftKey(ID).array())).isEqualTo(id + "01");
+  }
+
   private static List<TransactionMessage> messages() {
     List<Watch> watches = List.of(new Watch(9, KEY, 7, Bytes.utf8("v")));
     Step step = new Step(CLAIMS, Bytes.utf8("step"));

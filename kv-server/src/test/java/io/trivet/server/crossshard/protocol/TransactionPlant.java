@@ -42,6 +42,8 @@ enum TransactionPlant {
   FINISH_LACKS_DEPENDENCIES,
   /// The deletion of a decision does not name the finishes (T13).
   FORGETTING_LACKS_DEPENDENCIES,
+  /// A new primary applies a partly applied draft from its start (T14).
+  RESUMED_FINISH_STARTS_OVER,
   /// A shard splits while it has prepare records.
   SPLIT_DOES_NOT_DRAIN,
   /// A shard grants a claim on all its keys although home assumes it to have more slots (E11).

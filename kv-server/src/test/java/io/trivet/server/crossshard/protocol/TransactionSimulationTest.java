@@ -15,10 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The real commit protocol on simulated shards under faults (T4 to T13, I27): strict
+/// The real commit protocol on simulated shards under faults (T4 to T14, I27): strict
 /// serializability, atomicity, durability, restores, and progress without leftovers.
 ///
-/// `-Dtrivet.seeds=N` runs more seeds, `-Dtrivet.seed=S` that one alone.
+/// `-Dtrivet.seeds=N` runs more seeds, `-Dtrivet.seed=S` that one alone. With a negative seed,
+/// drafts are applied in batches.
 final class TransactionSimulationTest {
   private static final int SEEDS = Integer.getInteger("trivet.seeds", 25);
   private static final int SEEDS_TO_CONVICT = 2_000;
@@ -27,13 +28,16 @@ final class TransactionSimulationTest {
   void transactionsAreStrictlySerializableAndLeaveNothingBehind() {
     Long only = Long.getLong("trivet.seed");
     Map<SimEvent, Long> events = new EnumMap<>(SimEvent.class);
-    for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
+    for (long seed = only == null ? -SEEDS / 2 : only;
+        seed < (only == null ? SEEDS : only + 1);
+        seed++) {
       runClean(seed).events.forEach((event, count) -> events.merge(event, count, Long::sum));
     }
-    System.out.printf("%,d seeds: %s%n", only == null ? SEEDS : 1, events);
+    System.out.printf("%,d seeds: %s%n", only == null ? SEEDS + SEEDS / 2 : 1, events);
     if (only == null) {
       assertThat(events.keySet())
-          .containsAll(EnumSet.complementOf(EnumSet.of(SimEvent.FALLBACK))); // which is rare
+          .containsAll(
+              EnumSet.complementOf(EnumSet.of(SimEvent.FALLBACK, SimEvent.FINISH_RESUMED))); // rare
     }
   }
 
@@ -49,16 +53,19 @@ final class TransactionSimulationTest {
     SimSettings settings = new SimSettings(3, SimLog.Policy.WRITTEN, List.of(kind), 0, 0, 50, 1);
     boolean[] isInjected = {true};
     int point = 0;
+    long resumed = 0;
     for (; isInjected[0]; point++) {
       isInjected[0] = false;
       SimCluster cluster = new SimCluster(new SimWorld(0), settings, TransactionPlant.NONE);
+      cluster.appliesInBatches = true;
       cluster.faults.schedule(
           point,
           primary -> {
             isInjected[0] = true;
             cluster.faults.inject(kind, primary);
           });
-      SimProgram batch = SimProgram.batch(append(0, 1), append(8, 2), read(16));
+      SimProgram batch =
+          SimProgram.batch(append(0, 1), append(2, 5), append(8, 2), append(10, 6), read(16));
       SimProgram script = SimProgram.script(List.of(append(16, 3), read(8), append(0, 4)), 1);
       SimRequest.submit(cluster.shard(1).primary(), batch, _ -> {});
       SimRequest.submit(cluster.shard(3).primary(), script, _ -> {});
@@ -68,8 +75,10 @@ final class TransactionSimulationTest {
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError(kind + " at point " + point + ": " + e, e);
       }
+      resumed += cluster.events.getOrDefault(SimEvent.FINISH_RESUMED, 0L);
     }
     assertThat(point).isGreaterThan(40);
+    assertThat(resumed > 0).isEqualTo(kind != SimFaults.Kind.DISCONNECT);
   }
 
   /// The positive control: each bug fails a check in a history that passes without it.
@@ -78,7 +87,8 @@ final class TransactionSimulationTest {
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void isConvicted(TransactionPlant plant) {
     String found = "";
-    for (long seed = 0; found.isEmpty() && seed < SEEDS_TO_CONVICT; seed++) {
+    for (long i = 0; found.isEmpty() && i < SEEDS_TO_CONVICT; i++) {
+      long seed = plant == TransactionPlant.RESUMED_FINISH_STARTS_OVER ? -i : i;
       try {
         run(seed, plant);
       } catch (AssertionError e) {
@@ -106,6 +116,7 @@ final class TransactionSimulationTest {
   private static SimCluster run(long seed, TransactionPlant plant) {
     SimWorld world = new SimWorld(seed);
     SimCluster cluster = new SimCluster(world, SimSettings.random(world.random), plant);
+    cluster.appliesInBatches = seed < 0;
     SimClients clients = new SimClients(cluster);
     clients.run();
     new SimChecks(cluster).healAndCheck(clients::isIdle);

@@ -18,9 +18,9 @@ import io.trivet.server.crossshard.protocol.Transport;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
+import io.trivet.storage.draft.DraftBatches;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.time.SettableClock;
-import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -113,7 +113,8 @@ final class ShardFixture implements ShardLog, AgentScheduler {
   private void apply(DraftBranch branch) {
     while (true) {
       try {
-        node.frames().commit(txn -> branch.apply(txn, TransactionRecords.SLOT));
+        node.frames().commit(txn -> branch.batches().applyNext(txn, DraftBatches.UNLIMITED));
+        branch.batches().advance();
         return;
       } catch (ColdMissException miss) {
         node.disk().load(miss.keys(), _ -> {});
