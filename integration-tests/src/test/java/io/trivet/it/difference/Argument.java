@@ -9,7 +9,7 @@ import java.util.List;
 /// @param type `key`, `integer`, `oneof` and so on
 /// @param token the word before it, or empty
 /// @param arguments those of a block, or the alternatives of a oneof
-record Argument(
+public record Argument(
     String name,
     String type,
     String token,

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 
 /// Whether two replies say the same, where a command does not promise every byte: the order of what
 /// has none, random choices, cursors, time that goes on, digits of a score.
-final class Canonical {
+public final class Canonical {
   private static final long TTL_TOLERANCE_MS = 5_000;
   private static final long IDLE_TOLERANCE_S = 60;
 
@@ -28,7 +28,7 @@ final class Canonical {
 
   private Canonical() {}
 
-  static boolean isSame(Exchange exchange) {
+  public static boolean isSame(Exchange exchange) {
     WireReply redis = exchange.redis();
     WireReply ours = exchange.ours();
     if (redis.equals(ours)) {
@@ -193,7 +193,7 @@ final class Canonical {
         && isAmong(exchange.ours(), exchange.choices().getLast());
   }
 
-  static boolean isSameForm(WireReply redis, WireReply ours) {
+  public static boolean isSameForm(WireReply redis, WireReply ours) {
     List<WireReply> first = redis.children();
     List<WireReply> second = ours.children();
     if (redis.type() != ours.type()

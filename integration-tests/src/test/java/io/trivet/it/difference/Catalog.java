@@ -11,11 +11,16 @@ import java.util.stream.Stream;
 
 /// Decides from the COMMAND DOCS of all three servers which reference gets which commands and
 /// options. Trivet follows Redis, so Redis gets all that it has, and Valkey only the recent ones.
-record Catalog(Documentation ours, Documentation redis, Documentation valkey) {
+public record Catalog(Documentation ours, Documentation redis, Documentation valkey) {
 
   /// What random streams send to a reference.
   Documentation compared(Reference reference) {
-    return reference == Reference.REDIS ? select(reference, _ -> true) : recent(reference);
+    return reference == Reference.REDIS ? shared(reference) : recent(reference);
+  }
+
+  /// The commands and options that the node and a reference both have.
+  public Documentation shared(Reference reference) {
+    return select(reference, _ -> true);
   }
 
   /// The commands that came or changed after Redis 7.0. Valkey has added nothing to streams.

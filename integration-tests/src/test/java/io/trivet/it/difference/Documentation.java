@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// The syntax of every command that a server declares, as its COMMAND DOCS tells it.
 ///
 /// @param commands containers are not among them, their subcommands are
-record Documentation(List<Syntax> commands) {
+public record Documentation(List<Syntax> commands) {
   private static final WireReply NOTHING = new WireReply.Leaf('$', "");
   private static final Pattern AFTER_7_0 = Pattern.compile("(7\\.[1-9]|[89]\\.|\\d\\d\\.).*");
 
@@ -21,9 +21,10 @@ record Documentation(List<Syntax> commands) {
   /// @param names the words that it begins with
   /// @param group the family
   /// @param isRecent whether it came or changed after Redis 7.0
-  record Syntax(List<String> names, String group, boolean isRecent, List<Argument> arguments) {
+  public record Syntax(
+      List<String> names, String group, boolean isRecent, List<Argument> arguments) {
     /// `get`, `client|kill`.
-    String name() {
+    public String name() {
       return String.join("|", names);
     }
 

@@ -9,7 +9,7 @@ import java.util.Locale;
 ///
 /// @param redis the reply of the reference, whichever that is
 /// @param choices what both answered to the request before it
-record Exchange(
+public record Exchange(
     Reference reference,
     List<String> request,
     WireReply redis,

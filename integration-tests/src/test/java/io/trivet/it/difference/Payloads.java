@@ -1,7 +1,7 @@
 package io.trivet.it.difference;
 
 /// What RESTORE and FUNCTION RESTORE take, made here so that neither server's DUMP is relied on.
-final class Payloads {
+public final class Payloads {
   private static final char STRING = 0;
   private static final char LIST = 1;
   private static final char LIBRARY = 0xf5;
@@ -16,7 +16,7 @@ final class Payloads {
     return sealed(STRING + string(text));
   }
 
-  static String ofList(String first, String last) {
+  public static String ofList(String first, String last) {
     return sealed(LIST + "\2" + string(first) + string(last));
   }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// Both references, running with the directives that the node gets too.
-final class References implements AutoCloseable {
+public final class References implements AutoCloseable {
   /// Small, so that short requests exceed them.
   static final List<String> LIMITS =
       List.of(
@@ -31,7 +31,7 @@ final class References implements AutoCloseable {
   private final Map<Reference, RedisProcess> servers = new EnumMap<>(Reference.class);
 
   /// @param directives as lines of a configuration file
-  References(Path folder, List<String> directives) {
+  public References(Path folder, List<String> directives) {
     List<String> all = new ArrayList<>(directives);
     all.add(FAST_TICKS);
     for (Reference reference : Reference.values()) {
@@ -46,14 +46,21 @@ final class References implements AutoCloseable {
         .toArray(String[]::new);
   }
 
-  int port(Reference reference) {
+  public int port(Reference reference) {
     return servers.get(reference).port();
   }
 
   /// What these servers and a node declare.
   Catalog catalog(int nodePort) throws IOException {
+    try (Wire node = Wire.connect(nodePort)) {
+      return catalog(node);
+    }
+  }
+
+  /// The same, over a connection to the node.
+  public Catalog catalog(Wire node) throws IOException {
     return new Catalog(
-        documentation(nodePort),
+        Documentation.of(node),
         documentation(port(Reference.REDIS)),
         documentation(port(Reference.VALKEY)));
   }

@@ -1,0 +1,144 @@
+package io.trivet.it.matrix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.it.matrix.Scenario.Data;
+import io.trivet.it.matrix.Scenario.Event;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Runs cases on one deployment, injects their event, and collects what fails. A wrong reply or
+/// value is recorded and the run continues; an unhealthy deployment ends it.
+final class ScenarioRunner {
+  private static final int MAX_FAILURES = 60;
+  private static final long SLOW_S = 4;
+
+  /// How long a client is left to reach its wait. A slower one finds its key, which is right too.
+  private static final long BLOCKED_MS = 15;
+
+  private interface Phase {
+    void run(TestCase testCase) throws IOException;
+  }
+
+  private final Deployment deployment;
+  private final Map<TestCase, String> failures = new ConcurrentHashMap<>();
+  private final AtomicLong comparedReplies = new AtomicLong();
+  private long cases;
+
+  ScenarioRunner(Deployment deployment) {
+    this.deployment = deployment;
+  }
+
+  /// Runs cases concurrently. They must have the same event.
+  void run(List<Sample> samples) throws IOException {
+    List<TestCase> running = new ArrayList<>();
+    for (Sample sample : samples) {
+      running.add(new TestCase(deployment, sample.scenario(), sample.command(), sample.seed()));
+    }
+    cases += running.size();
+    try {
+      deployment.fillCache();
+      start(running, "fill", TestCase::fill).join();
+      if (samples.stream().anyMatch(sample -> sample.scenario().data() == Data.COLD)) {
+        deployment.unloadKeys();
+      }
+      send(running, samples);
+      start(running, "verify", each -> comparedReplies.addAndGet(each.verify())).join();
+      for (TestCase each : running) {
+        each.close();
+      }
+      deployment.checkHealth();
+    } catch (IOException | AssertionError e) {
+      System.out.println(deployment.warnings());
+      throw new AssertionError("outage after " + running + "\n" + report(), e);
+    }
+    assertThat(failures.size()).as(this::report).isLessThan(MAX_FAILURES);
+  }
+
+  /// Half of the clients send during the event, and the others after it.
+  private void send(List<TestCase> running, List<Sample> samples) throws IOException {
+    Event event = samples.getFirst().scenario().event();
+    int during = event == Event.NONE ? 0 : (running.size() + 1) / 2;
+    List<TestCase> early = running.subList(0, during);
+    List<TestCase> late = running.subList(during, running.size());
+    if (event != Event.NONE) {
+      deployment.checkNoFailover();
+    }
+    start(early, "open", TestCase::open).join();
+    SplittableRandom random = new SplittableRandom(samples.getFirst().seed());
+    List<CompletableFuture<Void>> sent = new ArrayList<>();
+    for (TestCase each : early) {
+      long delayMs = random.nextLong(event == Event.FAILOVER ? 2 * BLOCKED_MS : 1_500);
+      sent.add(after(delayMs).thenCompose(_ -> start(List.of(each), "send", TestCase::send)));
+    }
+    if (event != Event.NONE) {
+      after(BLOCKED_MS).join();
+      deployment.inject(event);
+    }
+    start(early, "release", TestCase::release).join();
+    sent.forEach(CompletableFuture::join);
+    start(late, "open", TestCase::open).join();
+    deployment.fillDisk();
+    CompletableFuture<Void> rest = start(late, "send", TestCase::send);
+    if (samples.stream().anyMatch(sample -> sample.scenario().context() == Context.BLOCKED)) {
+      after(BLOCKED_MS).join();
+      deployment.freeDisk();
+      start(late, "release", TestCase::release).join();
+    }
+    rest.join();
+    deployment.freeDisk();
+  }
+
+  private static CompletableFuture<Void> after(long ms) {
+    return new CompletableFuture<Void>().completeOnTimeout(null, ms, TimeUnit.MILLISECONDS);
+  }
+
+  /// Runs a phase of each case that has not failed, on a thread of its own.
+  private CompletableFuture<Void> start(List<TestCase> running, String name, Phase phase) {
+    return CompletableFuture.allOf(
+        running.stream()
+            .filter(each -> !failures.containsKey(each))
+            .map(each ->
+                CompletableFuture.runAsync(
+                    () -> attempt(each, name, phase), Thread.ofPlatform()::start))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private void attempt(TestCase testCase, String name, Phase phase) {
+    long startNs = System.nanoTime();
+    try {
+      phase.run(testCase);
+      long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
+      if (seconds >= SLOW_S) {
+        System.out.printf("matrix: slow %s: %s took %d s%n", testCase, name, seconds);
+      }
+    } catch (IOException | AssertionError e) {
+      String failure =
+          testCase + " in " + name + ": " + String.valueOf(e.getMessage()).replace('\n', ' ');
+      failures.put(testCase, failure);
+      System.out.println("matrix: failed " + failure);
+    }
+  }
+
+  /// Fails unless all cases have passed.
+  void finish() {
+    System.out.printf(
+        "matrix: cases=%d compared_replies=%d failures=%d peak_mb=%d%n",
+        cases, comparedReplies.get(), failures.size(), deployment.peakMemoryBytes() >> 20);
+    assertThat(failures.isEmpty()).as(this::report).isTrue();
+    deployment.checkNoFailover();
+  }
+
+  private String report() {
+    return "Repeat a case with -Dtest=MatrixRegressionTest -Dtrivet.matrix.case=CASE.\n"
+        + String.join("\n", new TreeSet<>(failures.values()));
+  }
+}
