@@ -125,7 +125,10 @@ final class DirtyBatch implements DirtySink {
     return deletions;
   }
 
-  /// Whether it has rows that need peer version 3.
+  /// Whether it changes a large collection.
+boolean hasCollectionRows() {return !collections.isEmpty();}
+
+/// Whether it has rows that need peer version 3.
   boolean isExtended() {
     return isExtended;
   }
