@@ -107,7 +107,8 @@ public final class Checkpointer {
   private final PendingTransfers transfers;
   private final DroppedRows droppedRows;
   private final CheckpointRequests requests = new CheckpointRequests();
-  private final CheckpointMeter meter; private final IdleCompaction idleCompaction;
+  private final CheckpointMeter meter;
+  private final IdleCompaction idleCompaction;
   private final CheckpointPace pace = new CheckpointPace();
 
   private volatile CheckpointOptions options;
@@ -171,7 +172,8 @@ public final class Checkpointer {
     this.droppedSlots = keyspace.droppedSlots();
     this.transfers = keyspace.transfers();
     this.droppedRows = new DroppedRows(this.store);
-    this.meter = new CheckpointMeter(clock); this.idleCompaction = new IdleCompaction(keyspace, clock);
+    this.meter = new CheckpointMeter(clock);
+    this.idleCompaction = new IdleCompaction(keyspace, clock);
     this.startedNs = clock.monotonicNs();
     this.reclaimUntilNs = startedNs;
     source.flushedUpTo(manifest.redoSequence());
@@ -307,18 +309,28 @@ public final class Checkpointer {
   }
 
   private Step between() throws IOException {
-    Step step = isUnchanged() ? unchanged() : isDue() ? begin() : Step.IDLE; if (step == Step.UNCHANGED && !isVolatile && idleCompaction.isDue()) {return compact();}
+    Step step = isUnchanged() ? unchanged() : isDue() ? begin() : Step.IDLE;
+    if (step == Step.UNCHANGED && !isVolatile && idleCompaction.isDue()) {
+      return compact();
+    }
     return step == Step.WORKED || droppedRows.step(manifest.slots()) ? Step.WORKED : step;
   }
 
   /// A checkpoint looks at only some large strings, so a whole pass over them comes first.
-private Step compact() throws StoreException {
-boolean isMore = findStaleRows(true);
-if (!batch.rows().isEmpty()) {store.write(batch.rows()); batch.clear();}
-if (!isMore) {store.reclaim(); idleCompaction.started();}
-return Step.WORKED;}
+  private Step compact() throws StoreException {
+    boolean isMore = findStaleRows(true);
+    if (!batch.rows().isEmpty()) {
+      store.write(batch.rows());
+      batch.clear();
+    }
+    if (!isMore) {
+      store.reclaim();
+      idleCompaction.started();
+    }
+    return Step.WORKED;
+  }
 
-private boolean isUnchanged() {
+  private boolean isUnchanged() {
     return unsavedBytes() <= 0 && dying.isEmpty();
   }
 
@@ -360,7 +372,8 @@ private boolean isUnchanged() {
     meter.start();
     slot = 0;
     position = 0;
-    staleExpiries.begin(); strings.changed();
+    staleExpiries.begin();
+    strings.changed();
     storedSequence = Math.max(storedSequence, HighestVersion.read(store));
     log.makeDurable();
     // Before the databases: every change of them below it must show.
@@ -491,7 +504,10 @@ private boolean isUnchanged() {
     transfers.endBatch();
     batch.slots().forEach(source::stored);
     unflushed.addAll(batch.slots());
-    meter.countEntries(batch); if (batch.hasCollectionRows()) {idleCompaction.changedLargeValue();}
+    meter.countEntries(batch);
+    if (batch.hasCollectionRows()) {
+      idleCompaction.changedLargeValue();
+    }
     meter.count(batch.rows());
     giveBack();
     batch.clear();
@@ -553,16 +569,18 @@ private boolean isUnchanged() {
   /// Returns whether there are more. Stale rows only take space, so a corrupt block on the way must
   /// not stop the checkpoint: the last copy would meet it again after each start.
   ///
-/// @param isIdle whether to look only for chunks, but at all strings
-private boolean findStaleRows(boolean isIdle) throws StoreException {
+  /// @param isIdle whether to look only for chunks, but at all strings
+  private boolean findStaleRows(boolean isIdle) throws StoreException {
     try {
       if (!isIdle && staleExpiries.step(clock.wallMs(), batch.rows())) {
         return true;
       }
       int sizeBefore = batch.rows().size();
-strings.step(STRINGS_AT_ONCE, batch.rows());
-if (batch.rows().size() > sizeBefore) {idleCompaction.changedLargeValue();}
-return isIdle && !strings.hasSeenAll();
+      strings.step(STRINGS_AT_ONCE, batch.rows());
+      if (batch.rows().size() > sizeBefore) {
+        idleCompaction.changedLargeValue();
+      }
+      return isIdle && !strings.hasSeenAll();
     } catch (CorruptStoreException e) {
       if (!hasMetCorruption) {
         hasMetCorruption = true;
@@ -622,7 +640,8 @@ return isIdle && !strings.hasSeenAll();
       store.write(batch.rows());
       batch.clear();
     }
-    residence.forgetDeadSpaces(buried); idleCompaction.checkpointed(meter.deletions(), !buried.isEmpty());
+    residence.forgetDeadSpaces(buried);
+    idleCompaction.checkpointed(meter.deletions(), !buried.isEmpty());
     boolean wasDiskFull = clock.monotonicNs() - reclaimUntilNs < 0;
     if (wasDiskFull && (meter.deletions() > 0 || !buried.isEmpty())) {
       store.reclaim(); // while writes are refused, no later flush would start a compaction

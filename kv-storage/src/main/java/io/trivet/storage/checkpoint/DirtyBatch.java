@@ -126,9 +126,11 @@ final class DirtyBatch implements DirtySink {
   }
 
   /// Whether it changes a large collection.
-boolean hasCollectionRows() {return !collections.isEmpty();}
+  boolean hasCollectionRows() {
+    return !collections.isEmpty();
+  }
 
-/// Whether it has rows that need peer version 3.
+  /// Whether it has rows that need peer version 3.
   boolean isExtended() {
     return isExtended;
   }

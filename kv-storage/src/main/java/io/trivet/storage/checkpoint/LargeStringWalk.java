@@ -23,8 +23,8 @@ final class LargeStringWalk {
   private final Residence residence;
   private byte[] next = START;
 
-/// How often the walk must still reach the end to have seen each string since the last change.
-private int pendingEnds = 1;
+  /// How often the walk must still reach the end to have seen each string since the last change.
+  private int pendingEnds = 1;
 
   LargeStringWalk(CheckpointStore store, Residence residence) {
     this.store = store;
@@ -48,18 +48,23 @@ private int pendingEnds = 1;
         isRow = cursor.seek(next);
       }
       if (!isRow) {
-        next = START; pendingEnds = Math.max(0, pendingEnds - 1);
+        next = START;
+        pendingEnds = Math.max(0, pendingEnds - 1);
       }
     }
   }
 
   /// Entries are about to be written.
-void changed() {pendingEnds = isAtStart() ? 1 : 2;}
+  void changed() {
+    pendingEnds = isAtStart() ? 1 : 2;
+  }
 
-/// Whether it has looked at each string since [#changed].
-boolean hasSeenAll() {return pendingEnds == 0;}
+  /// Whether it has looked at each string since [#changed].
+  boolean hasSeenAll() {
+    return pendingEnds == 0;
+  }
 
-/// True if the next step begins a new round.
+  /// True if the next step begins a new round.
   boolean isAtStart() {
     return Arrays.equals(next, START);
   }

@@ -8,6 +8,7 @@ import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueType;
 import io.trivet.storage.value.ZSetValue;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /// A type of collection as a [KeyspaceTxn] hands it out: read as a `V`, changed through an `E`.
 public final class CollectionType<V extends CollectionValue, E> {
@@ -33,8 +34,8 @@ public final class CollectionType<V extends CollectionValue, E> {
     this.editors = editors;
   }
 
-  V valueOf(Entry entry) {
-    return values.cast(entry.value(type));
+  @Nullable V valueOf(KeyspaceTxn txn, Entry entry) {
+    return values.cast(DueFields.visible(txn, entry.value(type)));
   }
 
   E editorOf(KeyspaceTxn txn, Entry entry) {

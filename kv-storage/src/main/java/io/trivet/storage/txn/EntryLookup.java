@@ -16,6 +16,8 @@ import io.trivet.storage.table.ReplacedRecord;
 import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.HashValue;
+import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -426,11 +428,24 @@ final class EntryLookup implements Keyspace.ReadCounts {
   private void dropDueFields(Entry entry) {
     if (txn.isReadOnly()) {
       entry.hideDueFields(txn.nowMs());
-    } else {
-      reserved.requireChangeable(entry);
-      changes.expireFields(entry, mostDueFields);
-      txn.reads().shareAuthorship();
-      txn.events().raise(KeyEvent.HEXPIRED, entry);
+      return;
     }
+    HashValue hash = (HashValue) entry.value(ValueType.HASH);
+    int due = hash.dueCount(txn.nowMs());
+    int limit = DueFields.removalLimit(hash);
+    boolean isBackground = mostDueFields != Integer.MAX_VALUE;
+    if (due > limit && due < hash.size() && !isBackground) {
+      return; // commands hide them
+    }
+    reserved.requireChangeable(entry);
+    if (due > limit && due == hash.size() && !(isBackground && txn.events().namesFields())) {
+      txn.events().beginFields();
+      changes.expire(entry);
+      keyspace.countExpiredFields(due);
+    } else {
+      changes.expireFields(entry, Math.min(limit, mostDueFields));
+    }
+    txn.reads().shareAuthorship();
+    txn.events().raise(KeyEvent.HEXPIRED, entry);
   }
 }

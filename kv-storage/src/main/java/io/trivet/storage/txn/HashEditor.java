@@ -25,7 +25,7 @@ public final class HashEditor {
 
   /// The hash as it is now, to be read only.
   public HashValue value() {
-    return value;
+    return DueFields.areHidden(txn, value) ? value.withoutDue(txn.nowMs()) : value;
   }
 
   /// Sets a field, which does not expire then; returns whether it is new.
@@ -36,14 +36,15 @@ public final class HashEditor {
       report(field);
       keep(field);
     }
-    boolean isNew = value.put(field, newValue, txn.keyspace().limits());
+    boolean wasHidden = DueFields.isHidden(txn, value, field);
+    boolean isNew = value.put(field, newValue, txn.keyspace().limits()) || wasHidden;
     entry.valueChanged();
     return isNew;
   }
 
   /// Sets a field; its time stays.
   public void putKeepingExpiry(Bytes field, Bytes newValue) {
-    long expiresAtMs = value.expiresAtMs(field);
+    long expiresAtMs = value().expiresAtMs(field);
     put(field, newValue);
     setExpiry(field, expiresAtMs);
   }
@@ -58,7 +59,7 @@ public final class HashEditor {
   }
 
   private void setExpiry(Bytes field, long expiresAtMs) {
-    if (value.expiresAtMs(field) == expiresAtMs || !value.has(field)) {
+    if (value.expiresAtMs(field) == expiresAtMs || !value().has(field)) {
       return;
     }
     if (!txn.isReplay()) {
@@ -90,6 +91,9 @@ public final class HashEditor {
       return removeUnrecorded(field);
     }
     require(field, HashValue.NEVER);
+    if (DueFields.isHidden(txn, value, field)) {
+      return false;
+    }
     EffectWriter effects = txn.effects();
     long mark = effects.mark();
     effects.member(EffectType.HASH_REMOVE, entry, field);

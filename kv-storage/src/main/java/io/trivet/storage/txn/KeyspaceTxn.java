@@ -262,7 +262,11 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
     if (!entry.isLive()) {
       return entry.deletedVersion();
     }
-    return entry.isChanged() ? Long.MAX_VALUE : entry.version();
+    if (entry.isChanged()) {
+      return Long.MAX_VALUE;
+    }
+    // Hiding more fields is a change too, although it has no frame.
+    return entry.version() + ((long) DueFields.hiddenCount(this, entry) << 31);
   }
 
   /// When the key expires, milliseconds since 1970, or [#NEVER].
@@ -397,7 +401,7 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
   /// @throws WrongTypeException if the key holds something else
   public <V extends CollectionValue> @Nullable V view(CollectionType<V, ?> type, Bytes key) {
     Entry entry = lookup.used(key);
-    return read(entry) ? type.valueOf(entry) : null;
+    return read(entry) ? type.valueOf(this, entry) : null;
   }
 
   /// The collection at a key, of any type, or null if the key is absent or holds a string. It must
@@ -405,7 +409,9 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
   public @Nullable CollectionValue collection(Bytes key) {
     Entry entry = lookup.used(key);
     ValueType type = entry.kind().type();
-    return type == null || type == ValueType.STRING ? null : entry.value(type);
+    return type == null || type == ValueType.STRING
+        ? null
+        : DueFields.visible(this, entry.value(type));
   }
 
   /// What changes the collection at a key. An absent key is an empty one; an emptied one is

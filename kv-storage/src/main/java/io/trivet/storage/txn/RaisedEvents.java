@@ -79,9 +79,14 @@ final class RaisedEvents {
     }
   }
 
+  /// Whether the events of a hash list the changed fields.
+  boolean namesFields() {
+    return isWanted(KeyEventClass.FIELDS) && isWanted(KeyEventClass.HASH);
+  }
+
   /// Notes a field for the next event of its hash. It counts as an event, as it may become one.
   void changingField(Entry entry, Bytes field) {
-    if (isWanted(KeyEventClass.FIELDS) && isWanted(KeyEventClass.HASH)) {
+    if (namesFields()) {
       bytes += (long) EVENT_BYTES + entry.keyLength() + field.length();
       if (bytes <= MOST_BYTES) {
         changedFields.add(field);

@@ -6,6 +6,7 @@ import io.trivet.storage.page.RowSink;
 import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A hash: fields with values.
@@ -23,6 +24,9 @@ public final class HashValue extends CollectionValue {
   /// The latest time that a field can have, milliseconds since 1970: the limit of Redis's files.
   public static final long LATEST_MS = (1L << 48) - 1;
 
+  /// A view that hides more fields for each that it shows is not sampled by trial and error.
+  private static final int MAX_HIDDEN_PER_SHOWN = 32;
+
   private PackedFields packed;
   private @Nullable FieldTimes packedTimes;
   private boolean hadLongElement;
@@ -33,7 +37,7 @@ public final class HashValue extends CollectionValue {
   private static final class Hidden {
     final long nowMs;
     final int count;
-    @Nullable HashValue rest;
+    int @Nullable [] shownRanks;
 
     Hidden(long nowMs, int count) {
       this.nowMs = nowMs;
@@ -211,8 +215,8 @@ public final class HashValue extends CollectionValue {
     if (paged == null) {
       return packedTimes == null ? NEVER : packedTimes.of(field);
     }
-    Position position = paged.hasTimes() ? paged.members().find(field.array()) : null;
-    return position != null && position.isFound() ? position.number() : NEVER;
+    Position position = paged.hasTimes() ? find(paged, field) : null;
+    return position != null ? position.number() : NEVER;
   }
 
   /// The earliest time of all fields, or [#NEVER]. That needs no page.
@@ -336,8 +340,11 @@ public final class HashValue extends CollectionValue {
   public void random(RandomGenerator random, FieldVisitor visitor) {
     if (paged == null) {
       packed.sample(random, 1, visitor);
-    } else if (hidden != null && hidden.count > size()) {
-      rest(hidden).random(random, visitor);
+    } else if (hidden != null && hidden.count / MAX_HIDDEN_PER_SHOWN > size()) {
+      int[] ranks = shownRanks(paged, hidden);
+      if (ranks.length > 0) {
+        showAt(paged, ranks[random.nextInt(ranks.length)], visitor);
+      }
     } else if (size() > 0) {
       Cell cell = paged.members().random(random).read(new Cell());
       while (!isShown(cell)) {
@@ -352,19 +359,38 @@ public final class HashValue extends CollectionValue {
   public void sample(RandomGenerator random, int picks, FieldVisitor visitor) {
     if (paged == null) {
       packed.sample(random, picks, visitor);
-    } else if (hidden != null && hidden.count > size()) {
-      rest(hidden).sample(random, picks, visitor);
+    } else if (hidden != null && hidden.count / MAX_HIDDEN_PER_SHOWN > size()) {
+      SequentialSample sample = new SequentialSample(random, size(), picks);
+      for (int rank : shownRanks(paged, hidden)) {
+        if (sample.takesNext()) {
+          showAt(paged, rank, visitor);
+        }
+      }
     } else {
       paged.members().sample(random, picks, size(), this::isShown, cell -> show(cell, visitor));
     }
   }
 
-  /// A copy of what a view shows, made once: chance may take long to find the few that are left.
-  private HashValue rest(Hidden due) {
-    if (due.rest == null) {
-      due.rest = copy();
+  /// The ranks of the few fields that a view shows, found once.
+  private int[] shownRanks(PagedFields fields, Hidden due) {
+    if (due.shownRanks == null) {
+      IntStream.Builder ranks = IntStream.builder();
+      int[] rank = {0};
+      fields
+          .members()
+          .forEach(cell -> {
+            if (isShown(cell)) {
+              ranks.add(rank[0]);
+            }
+            rank[0]++;
+          });
+      due.shownRanks = ranks.build().toArray();
     }
-    return due.rest;
+    return due.shownRanks;
+  }
+
+  private void showAt(PagedFields fields, int rank, FieldVisitor visitor) {
+    show(fields.members().tree().at(rank, 1).read(new Cell()), visitor);
   }
 
   /// Shows about `count` fields and gives the cursor to go on with; 0 at the end. A field that is

@@ -1,39 +1,55 @@
 package io.trivet.storage.checkpoint;
 
-import io.trivet.storage.store.StoreKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.storage.store.StoreKey;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class ReclaimTest {
-@Test
-void anIdleStoreCompactsSoonAfterManyDeletionsAndLaterAfterFew() throws IOException {
-try (SimCheckpoint node = new SimCheckpoint()) {for (int i = 0; i < 20; i++) {node.set("key" + i, "1");}
-assertThat(reclaimsAfter(node, 10_000)).isZero();
-node.remove("key0");
-assertThat(reclaimsAfter(node, 10_000)).isZero();
-assertThat(reclaimsAfter(node, 300_000)).isEqualTo(1);
-assertThat(reclaimsAfter(node, 3_600_000)).as("only once").isEqualTo(1);
+  @Test
+  void anIdleStoreCompactsSoonAfterManyDeletionsAndLaterAfterFew() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      for (int i = 0; i < 20; i++) {
+        node.set("key" + i, "1");
+      }
+      assertThat(reclaimsAfter(node, 10_000)).isZero();
+      node.remove("key0");
+      assertThat(reclaimsAfter(node, 10_000)).isZero();
+      assertThat(reclaimsAfter(node, 300_000)).isEqualTo(1);
+      assertThat(reclaimsAfter(node, 3_600_000)).as("only once").isEqualTo(1);
 
-for (int i = 1; i < 10; i++) {node.remove("key" + i);}
-assertThat(reclaimsAfter(node, 10_000)).isEqualTo(2);
-node.flush(0);
-assertThat(reclaimsAfter(node, 10_000)).isEqualTo(3);}}
+      for (int i = 1; i < 10; i++) {
+        node.remove("key" + i);
+      }
+      assertThat(reclaimsAfter(node, 10_000)).isEqualTo(2);
+      node.flush(0);
+      assertThat(reclaimsAfter(node, 10_000)).isEqualTo(3);
+    }
+  }
 
-@Test
-void anIdleStoreDropsTheChunksOfMoreStringsThanACheckpointLooksAt() throws IOException {
-try (SimCheckpoint node = new SimCheckpoint(SimCheckpoint.OPTIONS.withLockBytes(8))) {
-for (int i = 0; i < 4_200; i++) {node.set("key" + i, "two chunks");}
-node.checkpoint();
-for (int i = 0; i < 4_200; i++) {node.remove("key" + i);}
+  @Test
+  void anIdleStoreDropsTheChunksOfMoreStringsThanACheckpointLooksAt() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint(SimCheckpoint.OPTIONS.withLockBytes(8))) {
+      for (int i = 0; i < 4_200; i++) {
+        node.set("key" + i, "two chunks");
+      }
+      node.checkpoint();
+      for (int i = 0; i < 4_200; i++) {
+        node.remove("key" + i);
+      }
 
-assertThat(reclaimsAfter(node, 10_000)).isEqualTo(1);
-assertThat(node.rows(StoreKey.PIECE)).isZero();}}
+      assertThat(reclaimsAfter(node, 10_000)).isEqualTo(1);
+      assertThat(node.rows(StoreKey.PIECE)).isZero();
+    }
+  }
 
-private static long reclaimsAfter(SimCheckpoint node, long idleMs) throws IOException {node.checkpoint(); node.clock.advanceMs(idleMs); node.steps(); return node.store.reclaims();}
-
-
+  private static long reclaimsAfter(SimCheckpoint node, long idleMs) throws IOException {
+    node.checkpoint();
+    node.clock.advanceMs(idleMs);
+    node.steps();
+    return node.store.reclaims();
+  }
 
   @Test
   void deletionsOnAFullDiskStartACompaction() throws IOException {

@@ -88,6 +88,74 @@ class FieldExpiryTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void commandsHideABacklogInsteadOfRemovingIt(boolean isLasting) throws IOException {
+    SimCheckpoint node = filled(8_000);
+    cool(node);
+    node.clock.advanceMs(SOON_MS);
+    node.attempt(
+        KEY,
+        KEY,
+        txn -> {
+          assertThat(txn.view(CollectionType.HASH, KEY).get(field(0))).isNull();
+          HashEditor hash = txn.edit(CollectionType.HASH, KEY);
+          assertThat(hash.value().size()).isEqualTo(4_000);
+          assertThat(hash.put(field(0), KEY)).as("is new").isTrue();
+          assertThat(hash.remove(field(2))).isFalse();
+          hash.putKeepingExpiry(field(4), KEY);
+          hash.expireAt(field(6), HashValue.NEVER);
+          assertThat(hash.value().size()).isEqualTo(4_002);
+        },
+        isLasting);
+    assertThat(keyspace(node).expiredFields()).isZero();
+    assertThat(keyspace(node).pageReads()).isLessThan(20);
+
+    node.commit();
+    try (SimCheckpoint next = node.restart(0)) {
+      next.clock.advanceMs(SOON_MS);
+      next.attempt(
+          KEY,
+          KEY,
+          txn -> {
+            List<Bytes> shown = new ArrayList<>();
+            FieldVisitor note =
+                (array, from, to, _, _, _) -> shown.add(Bytes.copyOf(array, from, to));
+            txn.view(CollectionType.HASH, KEY).sample(txn.random(), 5, note);
+            txn.view(CollectionType.HASH, KEY).random(txn.random(), note);
+            assertThat(shown).hasSize(3).containsOnly(field(0), field(4));
+          },
+          isLasting);
+      keyspace(next).room((_, _) -> true);
+      expire(next);
+      assertThat(sizeBeforeAnyTime(next)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aHashOfOnlyExpiredFieldsIsDeletedWithoutReadingThem() throws IOException {
+    try (SimCheckpoint node = filled(8_000)) {
+      cool(node);
+      node.clock.advanceMs(2 * SOON_MS);
+      node.attempt(KEY, KEY, txn -> assertThat(txn.view(CollectionType.HASH, KEY)).isNull(), false);
+
+      assertThat(keyspace(node).size(0)).isZero();
+      assertThat(keyspace(node).expiredFields()).isEqualTo(8_000);
+      assertThat(keyspace(node).pageReads()).isLessThan(5);
+    }
+  }
+
+  @Test
+  void hiddenFieldsChangeTheVersionThatWatchSees() throws IOException {
+    try (SimCheckpoint node = filled(8_000)) {
+      List<Long> versions = new ArrayList<>();
+      run(node, node.clock.wallMs(), txn -> versions.add(txn.version(KEY)));
+      run(node, node.clock.wallMs() + SOON_MS, txn -> versions.add(txn.version(KEY)));
+
+      assertThat(versions).doesNotHaveDuplicates();
+    }
+  }
+
   @Test
   void aHashWhoseOwnTimeHasPassedGoesWithoutRoomForItsFields() throws IOException {
     try (SimCheckpoint node = filled(1200)) {
