@@ -25,6 +25,8 @@ record EffectText(int maxValueBytes) {
       case EffectRecord.PutString put -> putString(put);
       case EffectRecord.PutCollection put -> putCollection(put);
       case EffectRecord.Transfer e -> transfer(e);
+      case EffectRecord.AppendChunk e ->
+          "%s, %d bytes".formatted(named("append chunk", e), e.chunk().length());
       case EffectRecord.Delete e -> named("delete", e);
       case EffectRecord.SetExpiry e -> named("set expiry", e) + ", " + expiry(e.expiresAtMs());
       case EffectRecord.PutRange e ->

@@ -17,6 +17,7 @@ import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.Loan;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
+import io.trivet.storage.table.Space;
 import io.trivet.storage.table.StringChunks;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
@@ -242,12 +243,15 @@ public final class CheckpointSource {
     private final DirtySink sink;
     private final long lockBytes;
     private final boolean skipsKeys;
-    private boolean mayWritePages = !keyspace.hasOlderPeers();
+    private boolean mayWritePages;
 
     Drain(SlotTable table, DirtySink sink, long lockBytes) {
       this.table = table;
       this.sink = sink;
       this.lockBytes = lockBytes;
+      // A start may not know its peer version yet, and element rows cannot hold half a staged
+      // value.
+      this.mayWritePages = !keyspace.hasOlderPeers() || table.space().id() == Space.STAGING_ID;
       this.skipsKeys = keyspace.transfers().hasPendingIn(table.slot());
     }
 

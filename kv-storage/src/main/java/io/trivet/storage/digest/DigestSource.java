@@ -103,7 +103,7 @@ public final class DigestSource implements AutoCloseable {
     try {
       for (SlotTable table : keyspace.tables(range.slot())) {
         int database = table.space().database();
-        if (database != Space.NONE) {
+        if (database != Space.NONE && database != Space.OF_STAGING) {
           Set<Bytes> known = table.isComplete() ? null : new HashSet<>();
           Rest rest = new Rest(table.space().id(), database, known, new ArrayList<>());
           rests.add(rest);

@@ -55,7 +55,8 @@ final class WorkingCopies implements AutoCloseable {
     Map<DatabaseKey, List<DraftPart>> missing = new HashMap<>();
     for (DatabaseKey key : copies.isEmpty() ? Set.<DatabaseKey>of() : keys) {
       Copy copy = copies.remove(key); // a failure must not leave it half updated
-      if (copy != null) {
+      if (copy != null
+          && missingParts(key, copy).stream().noneMatch(DraftPart::adoptsStagedValue)) {
         missing.put(key, missingParts(key, copy));
       }
     }

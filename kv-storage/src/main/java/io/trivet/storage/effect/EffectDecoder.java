@@ -83,6 +83,7 @@ public final class EffectDecoder {
       case PUT_STRING -> putString(space, key);
       case PUT_COLLECTION -> putCollection(space, key);
       case TRANSFER -> new EffectRecord.Transfer(space, key, flag(), varLong(), integer(), bytes());
+      case APPEND_CHUNK -> new EffectRecord.AppendChunk(space, key, bytes());
       case DELETE -> new EffectRecord.Delete(space, key);
       case SET_EXPIRY -> new EffectRecord.SetExpiry(space, key, varLong());
       case PUT_RANGE -> new EffectRecord.PutRange(space, key, varLong(), bytes());

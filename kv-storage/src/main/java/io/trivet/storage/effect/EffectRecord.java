@@ -48,6 +48,9 @@ public sealed interface EffectRecord {
       int space, Bytes key, boolean isMove, long expiresAtMs, int sourceSpace, Bytes source)
       implements EffectRecord {}
 
+  /// A staged collection grows by an encoded `ValueChunk`, if that is its next one (ADR 0115).
+  record AppendChunk(int space, Bytes key, Bytes chunk) implements EffectRecord {}
+
   /// A part of a collection: the packed whole (empty `row`), or one row of an expanded one.
   record Row(Bytes row, Bytes value) {}
 

@@ -22,6 +22,7 @@ package io.trivet.storage.effect;
 ///  LIST_REMOVE_AT  index varlong              (from peer version 3 on)
 ///  TRANSFER        move u8 | expiry varlong | source's space varlong | source's key
 ///                                             (from peer version 3 on)
+///  APPEND_CHUNK    bytes, see ValueChunk      (from peer version 4 on)
 ///  STREAM_CHANGE   see StreamChanges
 ///  ASSIGN_SPACE    database varlong           (its space is the one of the effect, its key empty)
 ///  DIGEST_MARK     slot varlong | hash seed u64 | from order varlong | to order varlong
@@ -77,7 +78,8 @@ public enum EffectType {
   KEEP_SLOTS(24),
   LIST_REMOVE_AT(25),
   TRANSFER(26),
-  DEPENDS_ON(27);
+  DEPENDS_ON(27),
+  APPEND_CHUNK(28);
 
   /// Is added to the code where the key is one that the frame has named before.
   static final int NAMED_BEFORE = 0x80;

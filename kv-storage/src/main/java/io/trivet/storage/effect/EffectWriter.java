@@ -136,6 +136,12 @@ public final class EffectWriter {
     }
   }
 
+  /// The next encoded `ValueChunk` of a staged collection.
+  public void appendChunk(FrameKey key, Bytes chunk) {
+    start(EffectType.APPEND_CHUNK, key, chunk.length());
+    put(chunk);
+  }
+
   public void hashPut(FrameKey key, Bytes field, Bytes value) {
     start(EffectType.HASH_PUT, key, (long) field.length() + value.length());
     put(field);

@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.disk.Disk;
 import io.trivet.storage.event.ChangeListener;
 import io.trivet.storage.event.KeyEventClass;
 import io.trivet.storage.event.KeyEventListener;
@@ -18,6 +19,7 @@ import io.trivet.storage.value.Idempotency;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
@@ -73,6 +75,7 @@ public final class Keyspace {
   private volatile CollectionLimit collectionLimit = CollectionLimit.NONE;
   private volatile boolean hasOlderPeers;
   private volatile boolean allowsFormat4;
+  private volatile @Nullable Disk temporaryFiles;
   private volatile Idempotency idempotencyDefaults = Idempotency.DEFAULT;
   private volatile long spareHeapBytes = Runtime.getRuntime().maxMemory() / 4;
   private volatile ColdKeys coldKeys = (space, slot, fromOrder, toOrder, visitor) -> {};
@@ -238,6 +241,16 @@ public final class Keyspace {
   /// count against the [CollectionLimit] too. True on any member until it knows its configuration.
   public boolean hasOlderPeers() {
     return hasOlderPeers;
+  }
+
+  /// Sets [#temporaryFiles()], before the keyspace serves.
+  public void temporaryFiles(Disk directory) {
+    temporaryFiles = directory;
+  }
+
+  /// Where commands sort what does not fit in memory.
+  public Disk temporaryFiles() {
+    return Objects.requireNonNull(temporaryFiles);
   }
 
   /// Sets [#allowsFormat4()].

@@ -43,6 +43,7 @@ import io.trivet.storage.upkeep.ExpiryCycle;
 import io.trivet.storage.upkeep.Housekeeping;
 import io.trivet.storage.upkeep.HousekeepingOptions;
 import io.trivet.storage.upkeep.HousekeepingThread;
+import io.trivet.storage.upkeep.StagingSweep;
 import io.trivet.storage.upkeep.StandbyRoom;
 import io.trivet.storage.upkeep.UpkeepThreads;
 import java.io.IOException;
@@ -144,6 +145,7 @@ public final class Storage implements AutoCloseable {
             options.maxQueuedKeys(),
             listener::coldRead);
     recovery.keyspace().coldKeys(coldReader);
+    recovery.keyspace().temporaryFiles(disk);
     recovery.keyspace().room(evictor::hasRoom);
     recovery.keyspace().excessBytes(evictor::excessBytes);
     this.standbyRoom = new StandbyRoom(evictor);
@@ -470,6 +472,7 @@ public final class Storage implements AutoCloseable {
             new Deletions(keyspace(), shared, log(), evictor, made::redoSequence),
             recovery.store(),
             new ExpiryCycle(keyspace(), shared, log(), recovery.store(), expiryReader),
+            new StagingSweep(shared.txn(), log(), expiryReader, clock),
             digests,
             new Defragmenter(keyspace()),
             diskReserve,

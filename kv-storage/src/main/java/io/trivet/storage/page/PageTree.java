@@ -322,6 +322,16 @@ public final class PageTree {
     TreeGrowth.insert(used(node), rest, 0, name, Cell.NO_BYTES, number);
   }
 
+  /// Inserts a cell that sorts after all others, in a tree from which none was removed.
+  public void append(long key, byte[] name, byte[] payload, long number) {
+    Node node = root;
+    while (node instanceof Branch branch) {
+      Node last = branch.resident(branch.width() - 1);
+      node = last != null ? last : read(branch, branch.width() - 1, 0);
+    }
+    TreeGrowth.insert(used(node), node.count, key, name, payload, number);
+  }
+
   /// Gives a cell another content, which keeps its place in the order.
   public void replace(Position found, byte[] name, byte[] payload, long number) {
     Leaf leaf = found.leaf();

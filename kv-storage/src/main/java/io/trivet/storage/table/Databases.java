@@ -28,6 +28,7 @@ public final class Databases {
   private final Map<Integer, Space> spaces = new ConcurrentHashMap<>();
   private final Space libraries;
   private final Space records;
+  private final Space staging;
   private final List<Space> changed = new ArrayList<>(2);
   private final LongAdder nativeBytes = new LongAdder();
   private final LongAdder dirtyEntries = new LongAdder();
@@ -46,6 +47,8 @@ public final class Databases {
     spaces.put(Space.LIBRARIES_ID, libraries);
     this.records = new Space(Space.RECORDS_ID, nativeBytes, dirtyEntries);
     spaces.put(Space.RECORDS_ID, records);
+    this.staging = new Space(Space.STAGING_ID, nativeBytes, dirtyEntries);
+    spaces.put(Space.STAGING_ID, staging);
     placeAll(numbered);
   }
 
@@ -113,6 +116,11 @@ public final class Databases {
     return records;
   }
 
+  /// The space of the staged values, which is never dropped.
+  public Space staging() {
+    return staging;
+  }
+
   /// The space with this number, which it takes note of if it is new.
   public Space known(int id) {
     Space known = spaces.get(id);
@@ -172,6 +180,7 @@ public final class Databases {
   private void placeAll(List<Integer> numbered) {
     libraries.database(Space.OF_LIBRARIES);
     records.database(Space.OF_RECORDS);
+    staging.database(Space.OF_STAGING);
     isAssumed = numbered.isEmpty();
     List<Integer> ids = isAssumed ? IntStream.range(0, count).boxed().toList() : numbered;
     for (int i = 0; i < byNumber.length; i++) {

@@ -28,6 +28,12 @@ public final class Space {
   /// What that has in place of the number of a database; part of digests.
   public static final int OF_RECORDS = -3;
 
+  /// The space of the `StagedValues`, from peer version 4 on. Persistent: never change.
+  public static final int STAGING_ID = Integer.MAX_VALUE - 2;
+
+  /// What that has in place of the number of a database.
+  public static final int OF_STAGING = -4;
+
   private final int id;
   private final KeyCounts counts = new KeyCounts();
   private final LongAdder expiringKeys = new LongAdder();

@@ -6,6 +6,7 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.page.Page;
 import io.trivet.storage.page.PageSet;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ChunkAppender;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.PagedForm;
@@ -62,6 +63,8 @@ public final class ColdPages {
       case EffectRecord.HashRemove e when value instanceof HashValue hash -> hash.want(e.field());
       case EffectRecord.HashSetExpiry e when value instanceof HashValue hash ->
           hash.want(e.field(), e.expiresAtMs());
+      case EffectRecord.AppendChunk _ when value.paged() != null ->
+          ChunkAppender.wantEnd(Objects.requireNonNull(value.paged()));
       case EffectRecord.SetAdd e when value instanceof SetValue set -> set.want(e.member());
       case EffectRecord.SetRemove e when value instanceof SetValue set -> set.want(e.member());
       case EffectRecord.ZSetPut e when value instanceof ZSetValue zset ->

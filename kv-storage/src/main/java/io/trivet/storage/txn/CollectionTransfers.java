@@ -1,13 +1,17 @@
 package io.trivet.storage.txn;
 
+import io.trivet.storage.effect.CorruptEffectException;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.PendingTransfers;
 import io.trivet.storage.keyspace.PendingTransfers.Transfer;
+import io.trivet.storage.memory.Native;
 import io.trivet.storage.page.Page;
 import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.page.PageSet;
+import io.trivet.storage.table.Space;
+import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.RowLocation;
@@ -64,17 +68,39 @@ final class CollectionTransfers {
       txn.changes().requireRoom(nodeBytes, true);
       txn.heap().growPages(nodeBytes);
     }
+    logAndRun(transfer, from, to, from.expiresAtMs());
+    return true;
+  }
+
+  /// Moves one of the [StagedValues] to its target. A step of a draft records only the effect on
+  /// the target, so that it depends on no other key of a database (ADR 0115).
+  ///
+  /// @throws NoRoomException if there is no room for a copy; never while a draft is applied
+  void adopt(Bytes staged, Entry to, long expiresAtMs) {
+    Entry from = StagedValues.loaded(txn, staged);
+    if (!from.isLive()) {
+      throw new CorruptEffectException("a draft names a staged value that does not exist");
+    }
+    Transfer transfer = describe(from, to, true);
+    if (!txn.isApplyingDraft) {
+      txn.keyspace().requireRoom(from.valueLength(), false);
+      if (!txn.keyspace().transfers().hasDiskSpace(made, transfer)) {
+        throw NoRoomException.ofDisk(transfer.bytes());
+      }
+    }
+    logAndRun(transfer, from, to, expiresAtMs);
+  }
+
+  private void logAndRun(Transfer transfer, Entry from, Entry to, long expiresAtMs) {
     txn.keepUndo(); // the second effect may not fit
-    long expiresAtMs = from.expiresAtMs();
-    txn.effects().transfer(to, isMove, expiresAtMs, from);
-    if (isMove) {
+    txn.effects().transfer(to, transfer.isMove(), expiresAtMs, from);
+    if (transfer.isMove() && !txn.reserved.isInStep()) {
       txn.effects().delete(from);
     }
     txn.changes().keep(to);
     made.add(transfer);
     txn.undoLog().add(made::removeLast);
-    run(from, to, isMove, expiresAtMs);
-    return true;
+    run(from, to, transfer.isMove(), expiresAtMs);
   }
 
   private static boolean isLarge(PageSet pages) {
@@ -86,12 +112,15 @@ final class CollectionTransfers {
   /// such collection was stored later, and so was a deletion of the target that is still to come.
   void replay(Entry from, Entry to, boolean isMove, long expiresAtMs) {
     ValueType type = from.kind().type();
-    if (type == null || type == ValueType.STRING || type == ValueType.STREAM || from.isEmptied()) {
+    if (type == null
+        || (type == ValueType.STRING && from.space() != Space.STAGING_ID)
+        || type == ValueType.STREAM
+        || from.isEmptied()) {
       txn.changes().delete(to);
       return;
     }
     made.add(describe(from, to, isMove));
-    if (from.pagedForm() != null) {
+    if (from.pagedForm() != null || type == ValueType.STRING) {
       run(from, to, isMove, expiresAtMs);
     } else { // packed, by other limits than the primary's
       txn.changes().putCollection(to, from.value(type).copy(), expiresAtMs);
@@ -110,6 +139,10 @@ final class CollectionTransfers {
   private void run(Entry from, Entry to, boolean isMove, long expiresAtMs) {
     ValueType type = Objects.requireNonNull(from.kind().type());
     txn.changes().writeBack(from);
+    if (from.pagedForm() == null) { // only a staged value
+      moveWithUndo(from, to, type, expiresAtMs);
+      return;
+    }
     CollectionValue value = from.value(type);
     PagedForm form = Objects.requireNonNull(value.paged());
     if (form.location() == null && form.isStoredInPages()) {
@@ -123,23 +156,40 @@ final class CollectionTransfers {
       return;
     }
     origins.put(value, origin);
-    move(from, to, type, expiresAtMs);
+    moveWithUndo(from, to, type, expiresAtMs);
+  }
+
+  private void moveWithUndo(Entry from, Entry to, ValueType type, long expiresAtMs) {
+    boolean isInStep = txn.reserved.isInStep();
+    long formerExpiresAtMs = from.expiresAtMs();
+    move(from, to, type, expiresAtMs, isInStep);
     if (txn.undoLog().isKept()) {
       to.kept(false); // the undo takes back what becomes of it there, and then moves it back
-      txn.undoLog().add(() -> move(to, from, type, expiresAtMs));
+      txn.undoLog().add(() -> move(to, from, type, formerExpiresAtMs, isInStep));
     }
   }
 
   /// An undo rebuilds a collection that was emptied, so that may be packed when it moves back.
-  private void move(Entry source, Entry target, ValueType type, long expiresAtMs) {
+  ///
+  /// @param isInStep whether it is rolled back before any checkpoint or eviction can see it
+  private void move(
+      Entry source, Entry target, ValueType type, long expiresAtMs, boolean isInStep) {
+    if (type == ValueType.STRING) {
+      int length = source.valueLength();
+      long address = txn.changes().prepareString(target, source.kind(), length, expiresAtMs);
+      Native.copy(source.valueAddress(), address, length);
+      txn.changes().discard(source);
+      txn.touch(target);
+      return;
+    }
     txn.changes().writeBack(source);
     CollectionValue value = source.value(type);
     txn.changes().discard(source);
     PagedForm form = value.paged();
-    if (form != null && form.isStoredInPages()) {
-      form.pages().leaveRounds(source.table().durableRound());
-    } else {
+    if (form == null || !form.isStoredInPages()) {
       value.forgetStoredRows();
+    } else if (!isInStep) {
+      form.pages().leaveRounds(source.table().durableRound());
     }
     place(target, value, expiresAtMs);
   }

@@ -319,6 +319,8 @@ public final class DraftEditor {
       case EffectRecord.PutString put ->
           changes.putString(
               entry, StringEncoding.kindOf(put.encoding()), put.value(), put.expiresAtMs());
+      case EffectRecord.Transfer staged ->
+          changes.transfers().adopt(staged.source(), entry, staged.expiresAtMs());
       case EffectRecord.Delete _ when entry.isEmptied() -> changes.writeBack(entry);
       case EffectRecord.Delete _,
           EffectRecord.SetExpiry _,

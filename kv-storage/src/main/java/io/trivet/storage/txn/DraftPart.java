@@ -38,6 +38,13 @@ public record DraftPart(
     return effects.isEmpty() && events.isEmpty() && !areEventsLost && !isFlush;
   }
 
+  /// Whether it moves one of the [StagedValues], which only a transaction with an undo may repeat.
+  public boolean adoptsStagedValue() {
+    boolean[] adopts = {false};
+    forEachEffect(effect -> adopts[0] |= effect instanceof EffectRecord.Transfer);
+    return adopts[0];
+  }
+
   /// Decodes the effects one after another.
   ///
   /// @throws io.trivet.storage.effect.CorruptEffectException if they are none

@@ -160,6 +160,7 @@ public final class EffectEditor {
       case EffectRecord.PutCollection e ->
           txn.changes().putCollection(entry, CollectionEffect.read(e, keyspace), e.expiresAtMs());
       case EffectRecord.Transfer e -> transfer(entry, e);
+      case EffectRecord.AppendChunk e -> new StagedValues(txn).replay(entry, e.chunk());
       case EffectRecord.Delete _ -> txn.changes().remove(entry);
       case EffectRecord.SetExpiry e -> txn.changes().expireAt(entry, e.expiresAtMs());
       case EffectRecord.PutRange e ->

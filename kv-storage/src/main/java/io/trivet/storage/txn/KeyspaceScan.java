@@ -65,7 +65,7 @@ public final class KeyspaceScan {
   private final KeyspaceTxn txn;
   private final Keyspace keyspace;
   private final ColdKeys coldKeys;
-  private boolean isOfRecords;
+  private @Nullable Space hiddenSpace;
   private boolean isBrief;
   private long cellsLeft = Long.MAX_VALUE;
 
@@ -75,10 +75,10 @@ public final class KeyspaceScan {
     this.coldKeys = coldKeys;
   }
 
-  /// A walk over the [TransactionRecords] instead of a database.
-  static KeyspaceScan ofRecords(KeyspaceTxn txn) {
+  /// A walk over a space that no database has.
+  static KeyspaceScan ofSpace(KeyspaceTxn txn, Space space) {
     KeyspaceScan scan = new KeyspaceScan(txn, txn.keyspace().coldKeys());
-    scan.isOfRecords = true;
+    scan.hiddenSpace = space;
     return scan;
   }
 
@@ -238,9 +238,7 @@ public final class KeyspaceScan {
 
   /// Under any slot lock; without one only a hint, because a flush may be under way.
   private Space space() {
-    return isOfRecords
-        ? keyspace.databases().records()
-        : keyspace.databases().space(txn.database());
+    return hiddenSpace != null ? hiddenSpace : keyspace.databases().space(txn.database());
   }
 
   /// The beginning of a slot is the same for all copies.

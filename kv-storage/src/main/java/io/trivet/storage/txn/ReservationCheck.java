@@ -99,6 +99,7 @@ final class ReservationCheck {
     if (!table.isEmpty()
         && !isExempt
         && space.id() != Space.RECORDS_ID
+        && space.id() != Space.STAGING_ID
         && (stepScope != null || table.mayCover(hash))) {
       byte[] name = new byte[keyLength];
       Native.copyOut(key, name, 0, keyLength);

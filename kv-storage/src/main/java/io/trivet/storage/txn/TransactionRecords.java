@@ -85,7 +85,7 @@ public final class TransactionRecords {
   /// The ids of all records. This may read the disk, so the transaction must hold no slot.
   public List<Bytes> ids() {
     List<Bytes> ids = new ArrayList<>();
-    KeyspaceScan.ofRecords(txn)
+    KeyspaceScan.ofSpace(txn, txn.keyspace().databases().records())
         .scanSlot(
             slot,
             Long.MAX_VALUE,

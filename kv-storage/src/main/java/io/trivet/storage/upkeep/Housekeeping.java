@@ -42,6 +42,7 @@ public final class Housekeeping {
   private final Deletions deletions;
   private final ColdEviction coldEviction;
   private final ExpiryCycle expiry;
+  private final StagingSweep staging;
   private final VerificationStep verification;
   private final Defragmenter defragmenter;
   private final DiskReserve reserve;
@@ -62,6 +63,7 @@ public final class Housekeeping {
       Deletions deletions,
       CheckpointStore store,
       ExpiryCycle expiry,
+      StagingSweep staging,
       VerificationStep verification,
       Defragmenter defragmenter,
       DiskReserve reserve,
@@ -74,6 +76,7 @@ public final class Housekeeping {
     this.deletions = deletions;
     this.coldEviction = deletions.ofColdKeys(store, clock);
     this.expiry = expiry;
+    this.staging = staging;
     this.verification = verification;
     this.defragmenter = defragmenter;
     this.reserve = reserve;
@@ -118,6 +121,7 @@ public final class Housekeeping {
     }
     sweptKeys = isRegular || sweptKeys >= WORTH_A_SWEEP ? expiry.stepInMemory(nowMs) : 0;
     int expired = sweptKeys + expireInStore(nowMs);
+    staging.step();
     verification.step(nowMs, this::evictDuringDigest);
     log.endBatch();
     return hasMore || expired >= MANY;

@@ -63,7 +63,11 @@ final class PagedElements {
 
   private static Bytes element(Position position) {
     byte[] name = position.name();
-    long number = name.length > 0 ? 0 : position.number();
+    return element(name, name.length > 0 ? 0 : position.number());
+  }
+
+  /// The element in a cell.
+  static Bytes element(byte[] name, long number) {
     return number == 0 ? Bytes.of(name) : readNumber(number, new ElementReader()).copy();
   }
 

@@ -54,7 +54,12 @@ public final class PagedForm {
 
   /// No elements yet.
   static PagedForm create(ValueType type, PageLimits limits) {
-    PageSet pages = new PageSet(limits, Bytes.HASH.seed());
+    return create(type, limits, Bytes.HASH.seed());
+  }
+
+  /// The same for elements that another process has ordered.
+  static PagedForm create(ValueType type, PageLimits limits, long seed) {
+    PageSet pages = new PageSet(limits, seed);
     pages.addTree(keyBytes(type));
     if (type == ValueType.ZSET) {
       pages.addTree(Long.BYTES);

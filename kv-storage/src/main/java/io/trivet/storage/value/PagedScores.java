@@ -31,7 +31,8 @@ final class PagedScores {
     return Long.reverseBytes(Double.doubleToRawLongBits(score));
   }
 
-  private static long key(double score) {
+  /// The sort key for a score in the second tree.
+  static long key(double score) {
     return flipNegative(Double.doubleToRawLongBits(score + 0.0));
   }
 
@@ -39,10 +40,14 @@ final class PagedScores {
     return bits ^ (bits >> 63 >>> 1);
   }
 
-  private static double orderedScore(Cell cell) {
-    return cell.number() == NEGATIVE_ZERO
-        ? -0.0
-        : Double.longBitsToDouble(flipNegative(cell.key()));
+  /// The number for a score in the second tree.
+  static long orderedNumber(double score) {
+    return Double.compare(score, -0.0) == 0 ? NEGATIVE_ZERO : 0;
+  }
+
+  /// The score in a cell of the second tree.
+  static double orderedScore(long key, long number) {
+    return number == NEGATIVE_ZERO ? -0.0 : Double.longBitsToDouble(flipNegative(key));
   }
 
   PagedMembers members() {
@@ -87,7 +92,7 @@ final class PagedScores {
     if (!isNew) {
       removeOrdered(member, former);
     }
-    long number = Double.compare(score, -0.0) == 0 ? NEGATIVE_ZERO : 0;
+    long number = orderedNumber(score);
     order.insert(order.find(key(score), member), key(score), member, Cell.NO_BYTES, number);
     return isNew ? PutOutcome.ADDED : PutOutcome.CHANGED;
   }
@@ -148,7 +153,8 @@ final class PagedScores {
         isReverse,
         to - from,
         cell -> {
-          visitor.visit(cell.array(), cell.from(), cell.nameTo(), orderedScore(cell));
+          visitor.visit(
+              cell.array(), cell.from(), cell.nameTo(), orderedScore(cell.key(), cell.number()));
           return true;
         });
   }

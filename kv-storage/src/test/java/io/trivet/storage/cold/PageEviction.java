@@ -7,6 +7,7 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
+import io.trivet.storage.table.Space;
 import io.trivet.storage.txn.PagedEdits;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
@@ -46,8 +47,9 @@ public final class PageEviction {
       long record = table.record(cell);
       if (record != 0
           && RecordDescriptor.isExpanded(record)
-          && RecordDescriptor.keyLength(record) == key.length()
-          && Native.equal(key.array(), RecordDescriptor.keyAddress(record))) {
+          && (table.space().id() == Space.STAGING_ID
+              || (RecordDescriptor.keyLength(record) == key.length()
+                  && Native.equal(key.array(), RecordDescriptor.keyAddress(record))))) {
         while (blocks.canCool(table, record) && blocks.cool(table, record) > 0) {}
         note(key, table.expanded().get(Native.getInt(RecordDescriptor.valueAddress(record))));
       }

@@ -69,6 +69,13 @@ class PayloadGoldenTest {
   }
 
   @Test
+  void aChunkIsAByteString() throws IOException {
+    String written = written((effects, keys) -> effects.appendChunk(keys.get(0), B));
+
+    assertThat(golden()).extracting(Golden::payload).contains(written);
+  }
+
+  @Test
   void aDependencyNamesShardEpochAndSequence() throws IOException {
     String written = written((effects, _) -> effects.dependsOn(2, 7, 300));
 

@@ -109,6 +109,24 @@ final class SimTrimNode implements AutoCloseable {
     log().flush();
   }
 
+  /// Makes one step of a staged copy.
+  void stage(StagedCopies copies) throws IOException {
+    try (OwnedTxn txn = new OwnedTxn(keyspace(), log().appender())) {
+      history.appended(copies.step(txn, history.now(), cold, clock.wallMs()));
+    }
+    log().flush();
+  }
+
+  /// See [StagedCopies#recovered].
+  void sweep(StagedCopies copies, boolean hasAllFrames) throws IOException {
+    long before = log().appendedSequence();
+    try (OwnedTxn txn = new OwnedTxn(keyspace(), log().appender())) {
+      copies.recovered(txn, log(), cold, clock, hasAllFrames);
+    }
+    long end = log().flush();
+    history.appended(end > before ? end : 0);
+  }
+
   /// Commits everything, and makes one step of a checkpoint.
   void checkpointStep() throws IOException {
     committed = log().flush();

@@ -305,6 +305,7 @@ class HousekeepingTest {
               new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0),
               node.store,
               cycle,
+              new StagingSweep(txn, node.log(), node.coldReader, node.clock),
               verification,
               new Defragmenter(keyspace(node)),
               new DiskReserve(new SimDisk(new SplittableRandom(1)), 0, node.clock, (_, _) -> {}),

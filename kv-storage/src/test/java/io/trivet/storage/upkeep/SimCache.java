@@ -73,6 +73,7 @@ final class SimCache implements AutoCloseable {
             new Deletions(keyspace, threads, node.log(), evictor, node.checkpointer::redoSequence),
             node.store,
             new ExpiryCycle(keyspace, threads, node.log(), node.store, node.coldReader),
+            new StagingSweep(threads.txn(), node.log(), node.coldReader, node.clock),
             verification,
             new Defragmenter(keyspace),
             new DiskReserve(new SimDisk(new SplittableRandom(1)), 0, node.clock, (_, _) -> {}),

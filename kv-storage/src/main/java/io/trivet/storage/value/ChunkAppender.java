@@ -1,0 +1,52 @@
+package io.trivet.storage.value;
+
+import io.trivet.storage.page.PageLimits;
+import io.trivet.storage.page.PageSet;
+import io.trivet.storage.page.PageTree;
+
+/// Builds a paged collection from its [ValueChunk]s. Until the last one, the two trees of a sorted
+/// set or hash disagree, so only their pages may be used.
+public final class ChunkAppender {
+  private ChunkAppender() {}
+
+  /// A collection on the heap that has only its first chunk.
+  public static CollectionValue create(ValueChunk first, PageLimits limits) {
+    PagedForm form = PagedForm.create(first.type(), limits, first.seed());
+    append(form, first);
+    return form.value();
+  }
+
+  /// The number of cells in all trees.
+  public static long cellCount(PagedForm form) {
+    PageSet pages = form.pages();
+    return (long) pages.tree(0).size() + (pages.treeCount() > 1 ? pages.tree(1).size() : 0);
+  }
+
+  /// Whether this is the chunk that comes next.
+  public static boolean continues(PagedForm form, ValueChunk chunk) {
+    return chunk.type() == form.type()
+        && chunk.seed() == form.pages().seed()
+        && chunk.position() == cellCount(form);
+  }
+
+  /// Notes the cold pages that [#append] needs.
+  public static void wantEnd(PagedForm form) {
+    for (int i = 0; i < form.pages().treeCount(); i++) {
+      PageTree tree = form.pages().tree(i);
+      tree.want(tree.size() - 1L, tree.size());
+    }
+  }
+
+  /// Adds the chunk that [#continues] the collection.
+  public static void append(PagedForm form, ValueChunk chunk) {
+    PageSet pages = form.pages();
+    if (chunk.tree() == pages.treeCount()) {
+      form.addTimes();
+      pages.note(chunk.cells().getFirst().key());
+    }
+    PageTree tree = pages.tree(chunk.tree());
+    for (ChunkCell cell : chunk.cells()) {
+      tree.append(cell.key(), cell.name().array(), cell.payload().array(), cell.number());
+    }
+  }
+}

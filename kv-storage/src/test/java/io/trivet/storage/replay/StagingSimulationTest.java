@@ -1,0 +1,63 @@
+package io.trivet.storage.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.table.Space;
+import io.trivet.storage.txn.Workload;
+import io.trivet.testing.TestSeeds;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/// Staged values among checkpoints, evictions, renames, dropped slots, truncations and power cuts
+/// (ADR 0115). `-Dtrivet.seeds=N` tries more.
+final class StagingSimulationTest {
+
+  @Test
+  void aKeyHasAllOfAStagedValueOrNoneAndTheRestIsSwept() {
+    for (long seed : TestSeeds.required(1)) {
+      StagedCopies copies = new StagedCopies(seed);
+      assertThatCode(() -> live(seed, copies)).as("seed %d", seed).doesNotThrowAnyException();
+      if (seed == 1) {
+        assertThat(copies.adopted).hasSize(5);
+        assertThat(copies.continued).isPositive();
+        assertThat(copies.abandoned).isPositive();
+      }
+    }
+  }
+
+  private static void live(long seed, StagedCopies copies) throws IOException {
+    SplittableRandom random = new SplittableRandom(seed);
+    try (SimTrimNode node =
+        new SimTrimNode(seed, own -> new Workload(own, 6, 60).withTransfers().mostlyPaged(true))) {
+      for (int round = 0; round < 16; round++) {
+        for (int steps = random.nextInt(40); steps > 0; steps--) {
+          node.stage(copies);
+          for (int more = random.nextInt(8) == 0 ? random.nextInt(100) : 0; more > 0; more--) {
+            node.checkpointStep();
+          }
+          node.work(random.nextInt(4), steps > 8);
+        }
+        if (round == 13) {
+          node.trim();
+        }
+        boolean restarts = random.nextInt(3) > 0;
+        if (restarts) {
+          node.restart();
+        } else {
+          node.cut();
+        }
+        node.sweep(copies, restarts);
+      }
+      node.sweep(copies, false);
+      node.settle();
+      byte[] rows = StoreKey.ofSpace(StoreKey.ROW, Space.STAGING_ID);
+      assertThat(node.store().rows().keySet())
+          .noneMatch(row -> Arrays.mismatch(row.array(), rows) == rows.length);
+      node.restart();
+    }
+  }
+}
