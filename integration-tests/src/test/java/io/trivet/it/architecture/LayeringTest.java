@@ -95,6 +95,7 @@ final class LayeringTest {
           "server.command.*",
           "server.crossshard.strategy",
           "server.session",
+          "server.route",
           "server.execute",
           "server.crossshard.branch",
           "server.crossshard.call",

@@ -64,10 +64,8 @@ public enum CommandFlag {
   WHILE_SUBSCRIBED,
   /// Does the same in a transaction whichever session of the cluster executes that.
   ANY_SESSION,
-  /// On the node port, the other nodes take part before the client gets its reply (ADR 0090).
-  ALL_NODES,
-  /// A subcommand whose first argument is a slot: it belongs where the keys of that slot are.
-  NAMES_SLOT,
+  /// Later commands are queued until EXEC.
+  OPENS_TRANSACTION,
   /// Sets the access clocks of its keys also for a client whose commands leave them.
   ALWAYS_TOUCHES;
 

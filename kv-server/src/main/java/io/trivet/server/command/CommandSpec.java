@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +49,7 @@ public final class CommandSpec {
   private final int arity;
   private final DeclaredKeys keys;
   private final boolean readsKeys;
+  private final Routing routing;
   private final Set<CommandFlag> flags;
   private final Set<AclCategory> categories;
 
@@ -72,6 +72,9 @@ public final class CommandSpec {
     this.keys = DeclaredKeys.of(scope, nameWords);
     this.flags = declaration.derivedFlags(keys.areMovable() || declaration.unnamedKeys != null);
     this.categories = declaration.derivedCategories(isContainer());
+    this.routing =
+        Objects.requireNonNullElse(declaration.routing, Routing.derived(handler, hasKeys()))
+            .with(declaration.strategy);
     this.readsKeys =
         hasKeys()
             && !(handler instanceof ScriptHandler)
@@ -236,7 +239,7 @@ public final class CommandSpec {
   }
 
   /// The word that is an argument, or -1.
-  private int position(Argument argument, Request request) {
+  public int position(Argument argument, Request request) {
     try {
       return Call.structureOnly(this, request).position(argument);
     } catch (CommandError malformed) {
@@ -285,21 +288,30 @@ public final class CommandSpec {
     return readsKeys;
   }
 
-  /// Whether a request without keys to the whole cluster is for all shards, although requests of
-  /// this command are for the node in general.
-  public boolean isForAllShards(Request request) {
-    return declaration.forAllShards.test(request);
+  /// Whether it is executed on the keyspace, whatever its flags say.
+  public boolean usesKeyspace() {
+    return handler instanceof KeyspaceHandler
+        || handler instanceof WholeKeyspaceHandler
+        || handler instanceof BlockingHandler
+        || handler instanceof ScriptHandler
+        || handler == FlowHandler.WATCH;
   }
 
-  /// Whether each shard may execute a request for its own keys, if its hints allow that at all.
+  /// How a cluster routes it.
+  public Routing routing() {
+    return routing;
+  }
+
+  /// Whether each shard may execute a request for its own keys.
   public boolean isDivisible(Request request) {
-    return declaration.indivisibleWith == null
-        || position(declaration.indivisibleWith, request) < 0;
+    Argument condition = routing.condition();
+    return routing.request() == RequestPolicy.MULTI_SHARD
+        && (condition == null || position(condition, request) < 0);
   }
 
-  /// How it runs in a transaction across shards; null if it uses one key at most.
+  /// Short for [Routing#strategy].
   public @Nullable ShardStrategy strategy() {
-    return declaration.strategy;
+    return routing.strategy();
   }
 
   /// The beginning of a word as others may see it, so many bytes at most.
@@ -411,8 +423,7 @@ public final class CommandSpec {
       @Nullable Int64Arg database,
       List<Int64Arg> exchanged,
       @Nullable ClusterLimit clusterLimit,
-      Predicate<Request> forAllShards,
-      @Nullable Argument indivisibleWith,
+      @Nullable Routing routing,
       @Nullable ShardStrategy strategy,
       Secrets secrets,
       @Nullable ToIntFunction<Request> variableFlags,
@@ -442,8 +453,7 @@ public final class CommandSpec {
           database,
           exchanged,
           clusterLimit,
-          forAllShards,
-          indivisibleWith,
+          routing,
           strategy,
           secrets,
           variableFlags,
@@ -490,8 +500,7 @@ public final class CommandSpec {
     private @Nullable Int64Arg database;
     private List<Int64Arg> exchanged = List.of();
     private @Nullable ClusterLimit clusterLimit;
-    private Predicate<Request> forAllShards = _ -> false;
-    private @Nullable Argument indivisibleWith;
+    private @Nullable Routing routing;
     private @Nullable ShardStrategy strategy;
     private @Nullable ToIntFunction<Request> variableFlags;
     private @Nullable Function<Call, @Nullable CommandError> unnamedKeys;
@@ -627,19 +636,13 @@ public final class CommandSpec {
       return this;
     }
 
-    /// Some requests are for all shards of a cluster, and not for the node that is asked.
-    public Builder forAllShards(Predicate<Request> requests) {
-      forAllShards = requests;
+    /// How a cluster routes the command, if not by its keys.
+    public Builder routing(Routing declared) {
+      routing = declared;
       return this;
     }
 
-    /// This option is a condition on all keys, so a request with it is never split across shards.
-    public Builder indivisibleWith(Argument option) {
-      indivisibleWith = option;
-      return this;
-    }
-
-    /// How the command runs in a transaction across shards.
+    /// The [Routing#strategy], which is all that most commands with several keys declare.
     public Builder acrossShards(ShardStrategy method) {
       strategy = method;
       return this;
@@ -770,8 +773,7 @@ public final class CommandSpec {
               database,
               exchanged,
               clusterLimit,
-              forAllShards,
-              indivisibleWith,
+              routing,
               strategy,
               secrets,
               variableFlags,

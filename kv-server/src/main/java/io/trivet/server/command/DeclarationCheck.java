@@ -38,6 +38,7 @@ final class DeclarationCheck {
     }
     demand(!spec.complexity().isEmpty(), spec, "has no complexity");
     flags(spec);
+    demand(RoutingHints.agreeWith(spec), spec, "has a routing that contradicts its hints");
     demand(keyAccessIsStated(spec), spec, "has a key without exactly one of RO, RW, OW, RM");
     demand(
         keyArguments(spec.scope()) == spec.keySpecs().size(),

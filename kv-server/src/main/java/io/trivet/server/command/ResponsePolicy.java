@@ -1,12 +1,11 @@
 package io.trivet.server.command;
 
-/// How the replies of several shards become one. It follows from the command's hints, which tell
-/// proxies the same.
+/// How the replies of several shards or nodes become one; part of a command's [Routing].
 public enum ResponsePolicy {
   /// The sum of numbers.
   SUM,
   /// The least number; of several in each reply, the least of each.
-  LEAST,
+  MIN,
   /// The reply that all give, such as OK.
   SAME,
   /// Any reply that is not an error.
@@ -14,25 +13,19 @@ public enum ResponsePolicy {
   /// The elements of all, in any order.
   ELEMENTS,
   /// The elements of all, in the order of the keys.
-  ELEMENTS_BY_KEY;
-
-  /// The policy of a command.
-  public static ResponsePolicy of(CommandSpec spec) {
-    if (spec.hints().contains("response_policy:agg_sum")) {
-      return SUM;
-    }
-    if (spec.hints().contains("response_policy:agg_min")
-        || spec.hints().contains("response_policy:agg_logical_and")) {
-      return LEAST;
-    }
-    if (spec.hints().contains("response_policy:one_succeeded")) {
-      return ANY;
-    }
-    boolean isForProxies =
-        spec.hints().stream().anyMatch(hint -> hint.startsWith("request_policy"));
-    if (!isForProxies || spec.hints().contains("response_policy:all_succeeded")) {
-      return SAME;
-    }
-    return spec.hasKeys() ? ELEMENTS_BY_KEY : ELEMENTS;
-  }
+  ELEMENTS_BY_KEY,
+  /// The reply of the cursor's shard, with a cursor that continues in the next shard.
+  CURSOR,
+  /// The reply of a random shard that has a key.
+  RANDOM_KEY,
+  /// The slots of all, in the requested order and up to the requested limit.
+  SLOT_STATS,
+  /// The newest entries of all command logs, or their number.
+  COMMAND_LOG,
+  /// This node's INFO, with the key counts of all.
+  INFO,
+  /// This node's reply, once the others send their MONITOR lines.
+  MONITOR,
+  /// This node's reply, once the others know its subscriber counts.
+  SUBSCRIPTION
 }

@@ -7,9 +7,9 @@ import io.trivet.server.execute.CommandObserver;
 import io.trivet.server.metrics.CommandMetrics;
 import io.trivet.server.metrics.CommandStats;
 import io.trivet.server.resp.Request;
+import io.trivet.server.route.Route;
 import io.trivet.server.session.LatencyMonitor;
 import io.trivet.server.session.Monitors;
-import io.trivet.server.session.Route;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.SlowLog;
 import io.trivet.storage.time.Clock;
@@ -150,7 +150,10 @@ public final class CommandRecorder implements CommandObserver {
 
   @Override
   public Runnable routed(Route route, CommandSpec spec, Session session, Request request) {
-    return monitors.prepare(route, spec, request, session);
+    boolean hasRemoteHome = route instanceof Route.Coordinate to && to.local() == null;
+    return hasRemoteHome || route instanceof Route.Forward || route instanceof Route.Scatter
+        ? monitors.prepare(hasRemoteHome, spec, request, session)
+        : () -> {};
   }
 
   @Override

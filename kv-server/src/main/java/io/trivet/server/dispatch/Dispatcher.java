@@ -12,6 +12,7 @@ import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.command.LongWords;
 import io.trivet.server.command.RemoteCallHandler;
+import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.command.ScanHandler;
 import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.command.ServerHandler;
@@ -43,9 +44,9 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.KeysAhead;
 import io.trivet.server.resp.Request;
+import io.trivet.server.route.Route;
 import io.trivet.server.script.LongRun;
 import io.trivet.server.session.BlockedCall;
-import io.trivet.server.session.Route;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ServerAccess;
@@ -194,7 +195,7 @@ public final class Dispatcher implements AutoCloseable {
     if (refusal != null) {
       return refuse(session, spec, refusal);
     }
-    Route route = session.router().route(spec, request);
+    Route route = client.router().route(spec, request);
     if (route instanceof Route.Local local) { // the common case, ahead of the slower switch
       return at(local, client).serve(client, spec, request);
     }
@@ -228,11 +229,11 @@ public final class Dispatcher implements AutoCloseable {
         yield RequestState.AGAIN;
       }
       case Route.Wait.Primary wait -> {
-        session.router().await(wait, client::retry);
+        client.router().await(wait, client::retry);
         yield RequestState.AGAIN;
       }
       case Route.Wait.Role wait -> {
-        session.router().await(wait, client::retry);
+        client.router().await(wait, client::retry);
         yield RequestState.AGAIN;
       }
     };
@@ -504,7 +505,7 @@ public final class Dispatcher implements AutoCloseable {
       case SessionHandler handler -> {
         Session session = client.session();
         Reply reply = handler.execute(parse(client, spec, request), session);
-        if (spec.has(CommandFlag.ALL_NODES) && client.remoteRoutes() != null) {
+        if (spec.routing().request() == RequestPolicy.ALL_NODES && client.remoteRoutes() != null) {
           yield remoteRoutes(client).onAllNodes(spec, request, reply);
         }
         session.reply(reply, 0);

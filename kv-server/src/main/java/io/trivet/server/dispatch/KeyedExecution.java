@@ -19,8 +19,8 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.route.CrossShardRules;
 import io.trivet.server.session.CrossShardPrefix;
-import io.trivet.server.session.CrossShardRules;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
@@ -176,7 +176,7 @@ final class KeyedExecution {
     runner.commit();
     List<Transaction.Watched> watches =
         keys.stream().map(key -> exec.watched(session.databaseIndex(), key, epoch, txn)).toList();
-    if (session.router().isCrossShard()) {
+    if (session.identity().isCrossShard()) {
       return Reply.bulk(CrossShardPrefix.encode(watches));
     }
     watches.forEach(each -> session.transaction().watch(each, session.member().shard()));

@@ -7,8 +7,8 @@ import io.trivet.server.crossshard.call.SplitQueue;
 import io.trivet.server.execute.RequestState;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
-import io.trivet.server.session.InFlight;
-import io.trivet.server.session.Route;
+import io.trivet.server.route.InFlight;
+import io.trivet.server.route.Route;
 import io.trivet.server.view.ShardFacts;
 
 /// Follows the routes that lead to other nodes: each client of the node port has one.

@@ -5,6 +5,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.KeysAhead;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestReader;
+import io.trivet.server.route.Router;
 import io.trivet.server.session.ClientLink;
 import io.trivet.server.session.Session;
 import java.util.function.Consumer;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public interface Client extends ClientLink {
 
   Session session();
+
+  /// Decides where its requests are executed.
+  Router router();
 
   /// Lets a glance see so many of the requests that have come behind the one that it gives now.
   default void showRequestsBehind(KeysAhead glance, int mostRequests) {}

@@ -2,7 +2,7 @@ package io.trivet.server.execute;
 
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.resp.Request;
-import io.trivet.server.session.Route;
+import io.trivet.server.route.Route;
 import io.trivet.server.session.Session;
 
 /// Hears of every command that was executed or refused: statistics, slow log, latency.

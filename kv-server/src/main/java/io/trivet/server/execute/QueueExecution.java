@@ -7,7 +7,6 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
-import io.trivet.server.session.RoleRules;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
@@ -178,6 +177,6 @@ public final class QueueExecution {
 
   /// Whether the command may be taken back and repeated unnoticed.
   public static boolean isRepeatable(CommandSpec spec) {
-    return RoleRules.usesKeyspace(spec) || spec.selectsDatabase() || CommandTraits.publishes(spec);
+    return spec.usesKeyspace() || spec.selectsDatabase() || CommandTraits.publishes(spec);
   }
 }

@@ -8,6 +8,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.route.Router;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ServingState;
@@ -36,7 +37,7 @@ public final class Refusals {
     if (tooLarge == null) {
       return session.refusal(spec, request);
     }
-    if (spec.handler() == FlowHandler.WATCH && !session.router().isCrossShard()) {
+    if (spec.handler() == FlowHandler.WATCH && !session.identity().isCrossShard()) {
       session.transaction().refuseWatch();
     }
     return tooLarge;
@@ -76,7 +77,7 @@ public final class Refusals {
       session.closeAfterReply();
       return;
     }
-    CommandError refusal = session.worded(reason);
+    CommandError refusal = Router.worded(reason, session);
     if (spec.handler() == FlowHandler.EXEC) {
       session.transaction().close();
       session.reply(

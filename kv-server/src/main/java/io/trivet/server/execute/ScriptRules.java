@@ -5,19 +5,21 @@ import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.LongWords;
 import io.trivet.server.command.Permissions;
+import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.command.RequestSize;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
+import io.trivet.server.route.ClusterRules;
+import io.trivet.server.route.CrossShardRules;
 import io.trivet.server.script.RunningScript;
 import io.trivet.server.script.Script;
 import io.trivet.server.script.ScriptFlag;
-import io.trivet.server.session.CrossShardRules;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.KeySlot;
-import io.trivet.server.session.RoleRules;
 import io.trivet.server.session.Session;
+import io.trivet.server.session.StandbyReads;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ServingState;
@@ -37,8 +39,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the script's.
 final class ScriptRules {
-  /// The hint of commands that a proxy sends to several shards.
-  private static final String FAN_OUT = "request_policy:";
 
   private final ScriptContext context;
   private final Session session;
@@ -63,7 +63,7 @@ final class ScriptRules {
     this.script = running.script();
     this.isCalledReadOnly = caller.has(CommandFlag.READONLY);
     this.isMemoryFull = !script.has(ScriptFlag.ALLOW_OOM) && context.isMemoryFull();
-    this.staleness = context.isReadOnly() ? RoleRules.staleForScript(session) : null;
+    this.staleness = context.isReadOnly() ? StandbyReads.staleForScript(session) : null;
     boolean hasHome = !keys.isEmpty() && session.server().cluster() != null;
     this.homeSlot = hasHome ? Slot.of(keys.getFirst().array()) : KeySlot.NONE;
   }
@@ -158,7 +158,7 @@ final class ScriptRules {
   /// one slot, and so must all of a script that has flags and not the one which allows more.
   private @Nullable CommandError refusalInCluster(
       CommandSpec spec, Request request, ClusterAccess cluster) {
-    CommandError beyondCluster = Session.refusalOfAnyShard(spec, request, cluster);
+    CommandError beyondCluster = ClusterRules.refusalOfAnyShard(spec, request, cluster);
     boolean needsAllKeys = beyondCluster != null && spec.refusalInCluster(request) != null;
     if (context.spansShards()) {
       return needsAllKeys ? null : beyondCluster;
@@ -172,7 +172,7 @@ final class ScriptRules {
     if (hidesShards
         && spec.handler() instanceof WholeKeyspaceHandler
         && !TaggedPatterns.staysIn(spec, request, tagged -> isOwn(tagged, facts, cluster))) {
-      requireOneShard(spec, beyondCluster);
+      requireOneShard(spec, request, beyondCluster);
     }
     if (beyondCluster != null) {
       return beyondCluster;
@@ -232,11 +232,12 @@ final class ScriptRules {
   /// KEYS or FLUSHALL, or those that a pattern of SORT may form in any shard.
   ///
   /// @param beyondCluster why no shard executes the command, or null
-  private void requireOneShard(CommandSpec spec, @Nullable CommandError beyondCluster) {
+  private void requireOneShard(
+      CommandSpec spec, Request request, @Nullable CommandError beyondCluster) {
     if (spec.hasKeys() && beyondCluster != null) {
       throw RollbackException.withError(ErrorText.SCRIPT_OTHER_SHARD, spec.name());
     }
-    if (!spec.hasKeys() && spec.hints().stream().anyMatch(hint -> hint.startsWith(FAN_OUT))) {
+    if (spec.routing().policyOf(request) == RequestPolicy.ALL_SHARDS) {
       restartAcrossShards();
       throw RollbackException.withError(ErrorText.SCRIPT_ALL_SHARDS, spec.name());
     }

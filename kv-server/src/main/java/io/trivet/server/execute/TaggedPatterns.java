@@ -1,7 +1,6 @@
 package io.trivet.server.execute;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
+import io.trivet.server.command.Argument;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.key.Slot;
@@ -11,32 +10,16 @@ import java.util.function.IntPredicate;
 /// Recognizes a KEYS or SCAN that can match keys of one slot only, because its pattern has a whole
 /// hash tag before the first special character, as `app:{42}:*` has.
 final class TaggedPatterns {
-  private static final byte[] MATCH = "MATCH".getBytes(US_ASCII);
+
   private static final String SPECIAL = "*?[\\";
 
   private TaggedPatterns() {}
 
   /// Whether a request is such a one, and its slot is among the given ones.
   static boolean staysIn(CommandSpec spec, Request request, IntPredicate slots) {
-    return switch (spec.name()) {
-      case "keys" -> staysIn(request.word(1), slots);
-      case "scan" -> scanStaysIn(request, slots);
-      default -> false;
-    };
-  }
-
-  /// Each option behind the cursor has one value, and may be repeated.
-  private static boolean scanStaysIn(Request request, IntPredicate slots) {
-    boolean hasPattern = false;
-    for (int word = 2; word + 1 < request.count(); word += 2) {
-      if (request.isWord(word, MATCH)) {
-        if (!staysIn(request.word(word + 1), slots)) {
-          return false;
-        }
-        hasPattern = true;
-      }
-    }
-    return hasPattern;
+    Argument pattern = spec.routing().pattern();
+    int word = pattern == null ? -1 : spec.position(pattern, request);
+    return word >= 0 && staysIn(request.word(word), slots);
   }
 
   private static boolean staysIn(Bytes pattern, IntPredicate slots) {

@@ -2,8 +2,8 @@ package io.trivet.server.forward;
 
 import io.netty.buffer.Unpooled;
 import io.trivet.raft.NodeId;
-import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.execute.Client;
 import io.trivet.server.execute.RequestState;
 import io.trivet.server.reply.ErrorText;
@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Brings the other nodes into one client's commands that are flagged [CommandFlag#ALL_NODES], once
-/// this node has admitted and executed them (ADR 0090).
+/// Brings the other nodes into one client's commands that have [RequestPolicy#ALL_NODES], once this
+/// node has admitted and executed them (ADR 0090).
 ///
 /// | command | the other nodes |
 /// |---|---|
@@ -53,13 +53,13 @@ final class AllNodes {
     if (!session.spansCluster()) {
       return reply(own);
     }
-    if (spec.has(CommandFlag.PUBSUB)) {
-      session.server().channels().whenAnnounced(holdReplies());
-      return reply(own);
-    }
-    return switch (spec.name()) {
-      case "monitor" -> monitor(own);
-      case "info" -> info(spec, own);
+    return switch (spec.routing().response()) {
+      case SUBSCRIPTION -> {
+        session.server().channels().whenAnnounced(holdReplies());
+        yield reply(own);
+      }
+      case MONITOR -> monitor(own);
+      case INFO -> info(spec, own);
       default -> everywhere(spec, request, own);
     };
   }

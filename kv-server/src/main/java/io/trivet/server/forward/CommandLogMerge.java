@@ -2,6 +2,7 @@ package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.ResponsePolicy;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ObservabilityOptions;
 import io.trivet.server.resp.Request;
@@ -15,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// Merges the nodes' replies to GET and LEN of SLOWLOG and COMMANDLOG into those of one log. The
 /// ids of their entries are times, so the highest is the newest.
 ///
-/// @param limit the most entries to return or count
-record CommandLogMerge(long limit) implements SpecialMerge {
+/// @param count the most entries that GET returns
+/// @param maxLength of one log
+record CommandLogMerge(long count, long maxLength) implements SpecialMerge {
   private static final long DEFAULT_COUNT = 10;
 
   private record Row(long id, ByteBuf encoded) {}
@@ -25,18 +27,12 @@ record CommandLogMerge(long limit) implements SpecialMerge {
   ///
   /// @param request that this node has executed, so it is valid
   static @Nullable CommandLogMerge of(CommandSpec spec, Request request, Config config) {
-    long slow = config.get(ObservabilityOptions.SLOWLOG_MAX_LEN);
-    return switch (spec.name()) {
-      case "slowlog|len" -> new CommandLogMerge(slow);
-      case "slowlog|get" -> newest(request.count() > 2 ? request.int64(2) : DEFAULT_COUNT, slow);
-      case "commandlog|len" -> new CommandLogMerge(maxLength(request, config));
-      case "commandlog|get" -> newest(request.int64(2), maxLength(request, config));
-      default -> null;
-    };
-  }
-
-  private static CommandLogMerge newest(long count, long maxLength) {
-    return new CommandLogMerge(count < 0 ? maxLength : Math.min(count, maxLength));
+    if (spec.routing().response() != ResponsePolicy.COMMAND_LOG) {
+      return null;
+    }
+    long count = request.count() > 2 && request.isInt64(2) ? request.int64(2) : DEFAULT_COUNT;
+    long maxLength = maxLength(request, config);
+    return new CommandLogMerge(count < 0 ? maxLength : Math.min(count, maxLength), maxLength);
   }
 
   private static long maxLength(Request request, Config config) {
@@ -52,8 +48,8 @@ record CommandLogMerge(long limit) implements SpecialMerge {
   @Override
   public void write(List<WholeReply> replies, ByteBuf out) {
     if (!replies.getFirst().isArray()) {
-      long count = Math.min(limit, replies.stream().mapToLong(WholeReply::number).sum());
-      out.writeCharSequence(":" + count + "\r\n", StandardCharsets.US_ASCII);
+      long length = Math.min(maxLength, replies.stream().mapToLong(WholeReply::number).sum());
+      out.writeCharSequence(":" + length + "\r\n", StandardCharsets.US_ASCII);
       return;
     }
     List<Row> rows = new ArrayList<>();
@@ -63,7 +59,7 @@ record CommandLogMerge(long limit) implements SpecialMerge {
       }
     }
     List<Row> newest =
-        rows.stream().sorted(Comparator.comparingLong(Row::id).reversed()).limit(limit).toList();
+        rows.stream().sorted(Comparator.comparingLong(Row::id).reversed()).limit(count).toList();
     out.writeCharSequence("*" + newest.size() + "\r\n", StandardCharsets.US_ASCII);
     newest.forEach(row -> out.writeBytes(row.encoded()));
   }

@@ -6,7 +6,7 @@ import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.dispatch.RemoteRoutes;
 import io.trivet.server.execute.Client;
-import io.trivet.server.session.LocalShards;
+import io.trivet.server.route.LocalShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.storage.time.Clock;
 import java.util.Map;

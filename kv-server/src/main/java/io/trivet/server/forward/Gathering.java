@@ -6,9 +6,10 @@ import io.trivet.raft.NodeId;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyPartition;
+import io.trivet.server.command.ResponsePolicy;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
-import io.trivet.server.session.Route;
+import io.trivet.server.route.Route;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the client's event loop.
 final class Gathering {
   private final Asker asker;
-  private final Merge merge;
+  private final EncodedMerge merge;
 
   /// Where the parts are executed, for errors; empty if each has its own keys.
   private final List<Supplier<String>> places;
@@ -41,7 +42,7 @@ final class Gathering {
   private @Nullable SpecialMerge special;
 
   private Gathering(
-      Asker asker, Merge merge, List<Supplier<String>> places, int[] order, int parts) {
+      Asker asker, EncodedMerge merge, List<Supplier<String>> places, int[] order, int parts) {
     this.asker = asker;
     this.merge = merge;
     this.places = places;
@@ -50,27 +51,28 @@ final class Gathering {
     this.awaited = parts;
   }
 
-  /// Follows a route of the kind KEYS or ALL.
+  /// Follows a route of the kind KEYS or ALL, or asks for COPIES once.
   ///
   /// @param seed for RANDOMKEY
   static void scatter(
       Asker asker, Route.Scatter route, CommandSpec spec, Request request, long seed) {
     if (route.kind() == Route.Scatter.Kind.KEYS) {
       byKeys(asker, spec, request, route.facts());
-    } else if (!spec.hints().contains("response_policy:special")) {
-      of(asker, spec, request, route.shards());
-    } else if (spec.hints().contains("request_policy:special")) {
+    } else if (spec.routing().response() == ResponsePolicy.CURSOR) {
       new KeyWalk(asker, route.facts(), route.shards()).step(request);
-    } else {
+    } else if (spec.routing().response() == ResponsePolicy.RANDOM_KEY) {
       new KeyWalk(asker, route.facts(), route.shards())
           .random(request.copy(), new SplittableRandom(seed));
+    } else {
+      of(asker, spec, request, route.shards());
     }
   }
 
   /// Has shards execute a request.
   static void of(Asker asker, CommandSpec spec, Request request, List<ShardFacts> shards) {
     List<Supplier<String>> places = shards.stream().map(Gathering::place).toList();
-    Gathering gathering = new Gathering(asker, Merge.of(spec), places, new int[0], shards.size());
+    Gathering gathering =
+        new Gathering(asker, new EncodedMerge(spec), places, new int[0], shards.size());
     gathering.special = SlotRanking.of(spec, request);
     for (int i = 0; i < shards.size(); i++) {
       gathering.ask(i, shards.get(i), spec, request);
@@ -88,7 +90,8 @@ final class Gathering {
       List<NodeId> others) {
     List<Supplier<String>> places =
         Stream.concat(Stream.of(self), others.stream()).map(Gathering::place).toList();
-    Gathering gathering = new Gathering(asker, Merge.of(spec), places, new int[0], places.size());
+    Gathering gathering =
+        new Gathering(asker, new EncodedMerge(spec), places, new int[0], places.size());
     gathering.special = special;
     return gathering;
   }
@@ -106,7 +109,8 @@ final class Gathering {
             request,
             key -> Objects.requireNonNull(facts.ofSlot(Slot.of(key.array()))).number());
     int count = parts.shards().size();
-    Gathering gathering = new Gathering(asker, Merge.of(spec), List.of(), parts.order(), count);
+    Gathering gathering =
+        new Gathering(asker, new EncodedMerge(spec), List.of(), parts.order(), count);
     for (int i = 0; i < count; i++) {
       ShardFacts shard = Objects.requireNonNull(facts.shard(parts.shards().get(i)));
       gathering.ask(i, shard, spec, parts.requests().get(i));

@@ -10,9 +10,9 @@ import io.trivet.server.execute.Client;
 import io.trivet.server.execute.RequestState;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
+import io.trivet.server.route.Route;
 import io.trivet.server.script.Script;
 import io.trivet.server.session.Outbox;
-import io.trivet.server.session.Route;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ReplyMode;
@@ -62,7 +62,7 @@ final class PendingRequests implements Asker {
   PendingRequests(Client client, LaneLoop lanes, CommandTable commands) {
     this.client = client;
     this.lanes = lanes;
-    this.rerouting = new Rerouting(client.session(), lanes, this, commands)::add;
+    this.rerouting = new Rerouting(client.router(), lanes, this, commands)::add;
   }
 
   /// The client's private lanes; null unless it tracks keys.

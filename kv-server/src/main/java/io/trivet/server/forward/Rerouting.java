@@ -1,6 +1,7 @@
 package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
+import io.trivet.raft.SlotRange;
 import io.trivet.server.acl.OnBehalf;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
@@ -9,14 +10,15 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestDecoder;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.resp.RequestLimits;
+import io.trivet.server.route.Route;
+import io.trivet.server.route.Router;
 import io.trivet.server.session.CrossShardPrefix;
-import io.trivet.server.session.Repartition;
-import io.trivet.server.session.Route;
-import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
+import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Sends a client's requests again after a split has changed the shard that they were routed to.
@@ -27,7 +29,7 @@ import java.util.function.Consumer;
 ///
 /// Threads: the client's event loop. Bounded by what the client may have in flight (I36).
 final class Rerouting {
-  private final Session session;
+  private final Router router;
   private final LaneLoop lanes;
   private final PendingRequests pending;
   private final CommandTable commands;
@@ -35,8 +37,8 @@ final class Rerouting {
   /// The first one is being sent.
   private final ArrayDeque<Resend> queue = new ArrayDeque<>(0);
 
-  Rerouting(Session session, LaneLoop lanes, PendingRequests pending, CommandTable commands) {
-    this.session = session;
+  Rerouting(Router router, LaneLoop lanes, PendingRequests pending, CommandTable commands) {
+    this.router = router;
     this.lanes = lanes;
     this.pending = pending;
     this.commands = commands;
@@ -62,17 +64,18 @@ final class Rerouting {
     private final Parcel parcel;
     private final int protocol;
     private final Runnable whenDone;
-    private final Repartition repartition;
+    private final Target target;
     private final ByteBuf requests;
     private final RequestDecoder decoder =
         new RequestDecoder(new RequestLimits(Integer.MAX_VALUE, Integer.MAX_VALUE, 0, 0, 1 << 16));
     private int answered;
+    private final long deadlineNs = lanes.deadlineNs();
 
     Resend(Parcel parcel, Lane lane, Runnable whenDone) {
       this.parcel = parcel;
       this.protocol = lane.protocol();
       this.whenDone = whenDone;
-      this.repartition = new Repartition(Objects.requireNonNull(lane.target().slots()));
+      this.target = lane.target();
       this.requests = parcel.requests();
       decoder.authenticated(true);
     }
@@ -82,56 +85,65 @@ final class Rerouting {
         parcel.end();
         whenDone.run();
       } else {
-        pending.goOn(parcel.introductions() == 0 ? this::command : this::transaction);
+        pending.goOn(this::resend);
       }
     }
 
-    private void command() {
-      Request sent = CrossShardPrefix.inner(withoutDatabase(decode()));
+    private void resend() {
+      requests.markReaderIndex();
+      Transaction queue = decodeQueue();
+      Request received = withoutDatabase(decode());
+      boolean isForCluster = CrossShardPrefix.isOn(received);
+      Request sent = CrossShardPrefix.inner(received);
       Request request = OnBehalf.inner(sent);
       CommandSpec spec = specOf(request);
-      Route route = repartition.command(spec, request, lanes.cluster().facts());
-      if (route instanceof Route.Forward forward) {
-        ask(forward.shard(), sent, parcel.isWrite(answered), reply -> answer(reply.bytes()));
-      } else if (route instanceof Route.Coordinate coordinate) {
-        coordinates(parcel.isWrite(answered));
-        Request marked = CrossShardPrefix.of(sent);
-        ask(coordinate.home(), marked, parcel.isWrite(answered), reply -> answer(reply.bytes()));
-      } else if (route instanceof Route.Scatter scatter) {
-        Gathering.scatter(this, scatter, spec, request, lanes.nowNs());
-      } else {
-        refuse(route);
+      SlotRange assumed =
+          isForCluster
+              ? new SlotRange(0, SlotRange.SLOTS - 1)
+              : Objects.requireNonNull(target.slots());
+      Route route = router.reroute(spec, request, queue, assumed, lanes.cluster().facts());
+      switch (route) {
+        case Route.Forward forward -> send(forward.shard(), queue, sent);
+        case Route.Coordinate coordinate ->
+            send(coordinate.home(), queue, CrossShardPrefix.of(sent));
+        case Route.Scatter scatter ->
+            Gathering.scatter(this, scatter, spec, request, lanes.nowNs());
+        case Route.Refuse.Unroutable(Reply reply) -> answer(lanes.encoded(reply, protocol));
+        case Route.Wait.Primary wait -> awaitOwner(wait.seen());
+        default -> throw new IllegalStateException("no route for a forwarded request: " + route);
       }
     }
 
-    private void transaction() {
-      Transaction transaction = new Transaction();
-      var _ = decode(); // MULTI
-      for (int i = 1; i < parcel.introductions(); i++) {
+    /// A further split has left some slots without a known shard.
+    private void awaitOwner(ClusterFacts seen) {
+      long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - lanes.nowNs());
+      if (leftMs > 0) {
+        requests.resetReaderIndex();
+        lanes.cluster().await(seen, leftMs, lanes.executor(), this::next);
+      } else {
+        answer(lanes.encoded(new Reply.Failure(target.absence(seen)), protocol));
+      }
+    }
+
+    private void send(ShardFacts shard, Transaction queue, Request request) {
+      if (parcel.introductions() == 0) {
+        ask(shard, request, parcel.isWrite(answered), reply -> answer(reply.bytes()));
+      } else {
+        int mostBytes = Parcel.mostBytes(queue, request);
+        begin(shard, mostBytes, true, reply -> answer(reply.bytes())).add(queue, request);
+      }
+    }
+
+    /// The commands between MULTI and EXEC; none if the parcel has no transaction.
+    private Transaction decodeQueue() {
+      Transaction queue = new Transaction();
+      for (int i = 0; i < parcel.introductions(); i++) {
         Request queued = decode().copy();
-        transaction.queue(new Transaction.Queued(specOf(queued), queued));
+        if (i > 0) {
+          queue.queue(new Transaction.Queued(specOf(queued), queued));
+        }
       }
-      Request exec = CrossShardPrefix.inner(withoutDatabase(decode()));
-      Route route = repartition.transaction(transaction, lanes.cluster().facts());
-      if (route instanceof Route.Forward forward) {
-        send(forward.shard(), transaction, exec);
-      } else if (route instanceof Route.Coordinate coordinate) {
-        coordinates(true);
-        send(coordinate.home(), transaction, CrossShardPrefix.of(exec));
-      } else {
-        refuse(route);
-      }
-    }
-
-    private void send(ShardFacts shard, Transaction transaction, Request exec) {
-      int mostBytes = Parcel.mostBytes(transaction, exec);
-      begin(shard, mostBytes, true, reply -> answer(reply.bytes())).add(transaction, exec);
-    }
-
-    private void coordinates(boolean isWrite) {
-      if (isWrite) {
-        lanes.cluster().facts().shards().forEach(each -> session.router().wroteTo(each.number()));
-      }
+      return queue;
     }
 
     private Request decode() {
@@ -151,13 +163,6 @@ final class Rerouting {
       return Objects.requireNonNull(commands.find(request));
     }
 
-    private void refuse(Route route) {
-      if (!(route instanceof Route.Refuse.Unroutable(Reply reply))) {
-        throw new IllegalStateException("no route for a forwarded request: " + route);
-      }
-      answer(lanes.encoded(reply, protocol));
-    }
-
     @Override
     public void ask(
         ShardFacts shard, Request request, boolean isWrite, Consumer<WholeReply> whenAnswered) {
@@ -168,9 +173,7 @@ final class Rerouting {
     /// After a further split it is sent again at once: the queue waits for its reply.
     private Parcel begin(
         ShardFacts shard, int mostBytes, boolean isWrite, Consumer<WholeReply> whenAnswered) {
-      if (isWrite) {
-        session.router().wroteTo(shard.number());
-      }
+
       Lane lane = pending.lane(shard, protocol);
       Parcel next = pending.begin(lane, parcel.database(), mostBytes, isWrite, whenAnswered);
       next.need(parcel.scripts());

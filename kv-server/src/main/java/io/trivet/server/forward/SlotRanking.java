@@ -2,6 +2,7 @@ package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.ResponsePolicy;
 import io.trivet.server.command.SlotQuery;
 import io.trivet.server.resp.Request;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,9 @@ record SlotRanking(Request request) implements SpecialMerge {
 
   /// Null for any other command.
   static @Nullable SlotRanking of(CommandSpec spec, Request request) {
-    return spec.name().equals("cluster|slot-stats") ? new SlotRanking(request.copy()) : null;
+    return spec.routing().response() == ResponsePolicy.SLOT_STATS
+        ? new SlotRanking(request.copy())
+        : null;
   }
 
   /// Merges replies, none of which is an error; so the request is valid.

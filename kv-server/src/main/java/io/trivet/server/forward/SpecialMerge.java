@@ -3,7 +3,7 @@ package io.trivet.server.forward;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 
-/// Joins the replies to a command for which no [Merge] fits.
+/// Joins the replies to a command for which [EncodedMerge] has no rule.
 interface SpecialMerge {
   /// Writes one reply for those of all parts.
   void write(List<WholeReply> replies, ByteBuf out);

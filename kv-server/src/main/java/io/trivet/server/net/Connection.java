@@ -22,6 +22,7 @@ import io.trivet.server.resp.KeysAhead;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestDecoder;
 import io.trivet.server.resp.RequestReader;
+import io.trivet.server.route.Router;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.ClientMemory;
 import io.trivet.server.session.Entrance;
@@ -81,6 +82,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
   private final ClientSocket socket;
   private final RequestInput input;
   private final Session session;
+  private final Router router;
   private final @Nullable RemoteRoutes remoteRoutes;
   private final SocketEnds ends;
   private final @Nullable MemberBinding binding;
@@ -121,18 +123,19 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
     this.assumedSlots = ForwardPort.assumedSlots(channel);
     this.limits = limits;
     this.limitsSeen = limits.get();
-    this.ownLimits = own(limitsSeen, entrance);
+    this.ownLimits = limitsSeen.at(entrance);
     this.decoder = new RequestDecoder(ownLimits.requests());
     this.outbox = new Outbox(channel.alloc(), member.gate(), this);
     this.socket = socket;
     this.input = new RequestInput(channel.alloc());
     this.ends = ends;
     this.session = sessions.apply(this);
+    this.router = new Router(session);
     if (forwarding == null || members == null || binding == null) {
       this.remoteRoutes = null;
     } else {
       this.remoteRoutes = forwarding.of(this, loop.eventLoop(), members.shards());
-      session.router().forNodePort(members.shards(), remoteRoutes);
+      router.forNodePort(members.shards(), remoteRoutes);
       outbox.noteDataReplies();
       members.add(binding);
     }
@@ -145,6 +148,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
 
   Channel channel() {
     return channel;
+  }
+
+  @Override
+  public Router router() {
+    return router;
   }
 
   @Override
@@ -384,7 +392,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
   public void routeAgain(Request request) {
     isExecuting = false;
     if (!isClosing) {
-      putBack(session.identity().asReceived(request));
+      try {
+        input.prepend(session.identity().asReceived(request));
+      } catch (OutOfMemoryError e) {
+        session.buffers().closeForBuffers(e);
+      }
     }
     onLoop(this::retry); // not now: the connection may be about to close
   }
@@ -592,13 +604,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
     ConnectionLimits now = limits.get();
     if (now != limitsSeen) {
       limitsSeen = now;
-      ownLimits = own(now, entrance);
+      ownLimits = now.at(entrance);
       decoder.limits(ownLimits.requests());
     }
-  }
-
-  private static ConnectionLimits own(ConnectionLimits limits, Entrance entrance) {
-    return entrance == Entrance.PEER ? limits.ofPeer() : limits;
   }
 
   /// This member serves no more. Other nodes are told that nothing of what they have sent since the
@@ -658,15 +666,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
 
   boolean isExecutingHere() {
     return isExecuting && (remoteRoutes == null || !remoteRoutes.isAwaited());
-  }
-
-  /// Has a request come again, before what waits in the input.
-  private void putBack(Request request) {
-    try {
-      input.prepend(request);
-    } catch (OutOfMemoryError e) {
-      session.buffers().closeForBuffers(e);
-    }
   }
 
   /// Closes a client whose unfinished request, or transaction, has grown too large (I36).

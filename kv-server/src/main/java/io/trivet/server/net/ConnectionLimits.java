@@ -1,6 +1,7 @@
 package io.trivet.server.net;
 
 import io.trivet.server.resp.RequestLimits;
+import io.trivet.server.session.Entrance;
 
 /// What a connection is held to.
 ///
@@ -14,6 +15,11 @@ public record ConnectionLimits(
     RequestLimits requests, long inputBytes, int keepAliveSeconds, long connections) {
 
   private static final long LEAST_PEER_INPUT_BYTES = 1L << 30;
+
+  /// The limits of a connection to one kind of port.
+  ConnectionLimits at(Entrance entrance) {
+    return entrance == Entrance.PEER ? ofPeer() : this;
+  }
 
   /// Those of another node's connection. That node has held each request to its own limits, and to
   /// end the connection for one would leave the writes of all its clients in doubt.

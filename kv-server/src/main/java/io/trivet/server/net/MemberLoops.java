@@ -1,8 +1,8 @@
 package io.trivet.server.net;
 
 import io.netty.channel.EventLoop;
+import io.trivet.server.route.LocalShards;
 import io.trivet.server.session.LocalMember;
-import io.trivet.server.session.LocalShards;
 import io.trivet.server.thread.RootTask;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -198,7 +198,6 @@ public final class ClientPause implements PauseControl {
   private static boolean holds(Scope scope, CommandSpec spec) {
     return spec.has(CommandFlag.WRITE)
         || spec.has(CommandFlag.MAY_REPLICATE)
-        || (scope == Scope.DATA
-            && (spec.has(CommandFlag.READONLY) || RoleRules.usesKeyspace(spec)));
+        || (scope == Scope.DATA && (spec.has(CommandFlag.READONLY) || spec.usesKeyspace()));
   }
 }

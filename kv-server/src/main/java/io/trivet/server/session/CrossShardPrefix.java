@@ -40,7 +40,8 @@ public final class CrossShardPrefix {
     return Request.of(words);
   }
 
-  static boolean isOn(Request request) {
+  /// Whether a request has the prefix.
+  public static boolean isOn(Request request) {
     return request.count() > WORDS && request.isWord(0, MARK.array());
   }
 

@@ -1,10 +1,10 @@
 package io.trivet.server.session;
 
 import io.trivet.raft.SlotRange;
-import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
+import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.storage.key.Slot;
@@ -51,7 +51,8 @@ public final class KeySlot {
   }
 
   /// The same for all that is queued.
-  int ofQueue(Transaction transaction, @Nullable ClusterFacts joined, @Nullable SlotRange own) {
+  private int ofQueue(
+      Transaction transaction, @Nullable ClusterFacts joined, @Nullable SlotRange own) {
     int slot = NONE;
     for (Transaction.Queued queued : transaction.queued()) {
       slot = ofRequest(queued.spec(), queued.request(), joined, own, slot);
@@ -61,16 +62,15 @@ public final class KeySlot {
 
   /// Whether the request for which [#of] last returned `slot` needs several slots to be in one
   /// shard. Watched keys count for EXEC; a command that can be partitioned does not.
-  boolean needsSeveralSlots(CommandSpec spec, Request request, Transaction transaction, int slot) {
+  public boolean needsSeveralSlots(
+      CommandSpec spec, Request request, Transaction transaction, int slot) {
     if (spec.handler() == FlowHandler.EXEC) {
       return hasJoined
           || (slot >= 0
               && transaction.watched().stream()
                   .anyMatch(key -> Slot.of(key.key().array()) != slot));
     }
-    return hasJoined
-        && !transaction.isOpen()
-        && !(spec.hints().contains("request_policy:multi_shard") && spec.isDivisible(request));
+    return hasJoined && !transaction.isOpen() && !spec.isDivisible(request);
   }
 
   /// @param known what the keys of other commands have come to
@@ -81,7 +81,7 @@ public final class KeySlot {
       @Nullable SlotRange own,
       int known) {
     if (!spec.hasKeys() || !spec.keys(request, positions)) {
-      return joined != null && spec.has(CommandFlag.NAMES_SLOT)
+      return joined != null && spec.routing().request() == RequestPolicy.SLOT
           ? named(request, joined, own, known)
           : known;
     }

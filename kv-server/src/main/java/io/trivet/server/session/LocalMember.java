@@ -7,20 +7,15 @@ import io.trivet.server.view.ServerAccess;
 ///
 /// @param server what the session's commands see when they run there
 /// @param traffic counts the session's bytes meanwhile
-/// @param route to this member
-public record LocalMember(ServerAccess server, Traffic traffic, Route.Local route) {
-  /// A member with its own route.
+/// @param shard its number; 0 if it has none
+public record LocalMember(ServerAccess server, Traffic traffic, int shard) {
+  /// A member of the shard that its server names.
   public LocalMember(ServerAccess server, Traffic traffic) {
-    this(server, traffic, new Route.Local(shardOf(server)));
+    this(server, traffic, shardOf(server));
   }
 
   private static int shardOf(ServerAccess server) {
     ClusterAccess cluster = server.cluster();
     return cluster == null ? ClusterAccess.NO_SHARD : cluster.shard();
-  }
-
-  /// The number of its shard; 0 if it has none.
-  public int shard() {
-    return route.shard();
   }
 }

@@ -75,20 +75,20 @@ public final class Monitors {
     send(line(spec, request, database, "lua", nowUs), true, true);
   }
 
-  /// Notes the commands of a request before it follows a route, because forwarding an EXEC ends its
+  /// Notes the commands of a request before it is forwarded, because forwarding an EXEC ends its
   /// transaction.
   ///
-  /// @return shows them if the route forwards them; to be run while the request is valid
-  public Runnable prepare(Route route, CommandSpec spec, Request request, Session client) {
-    boolean hasRemoteHome = route instanceof Route.Coordinate to && to.local() == null;
-    if (isEmpty()
-        || !(route instanceof Route.Forward || route instanceof Route.Scatter || hasRemoteHome)) {
+  /// @param hasRemoteHome whether another node coordinates it, and gets only its data commands
+  /// @return shows them; to be run while the request is valid
+  public Runnable prepare(
+      boolean hasRemoteHome, CommandSpec spec, Request request, Session client) {
+    if (isEmpty()) {
       return () -> {};
     }
     List<Transaction.Queued> commands = new ArrayList<>();
     if (spec.handler() == FlowHandler.EXEC) {
       commands.addAll(client.transaction().queued());
-      commands.removeIf(each -> hasRemoteHome && !RoleRules.usesKeyspace(each.spec())); // run here
+      commands.removeIf(each -> hasRemoteHome && !each.spec().usesKeyspace()); // run here
     }
     commands.add(new Transaction.Queued(spec, request));
     long nowUs = client.server().clock().wallUs();

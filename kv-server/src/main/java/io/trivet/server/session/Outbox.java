@@ -399,7 +399,7 @@ public final class Outbox {
   }
 
   /// The same for all gates but the present one.
-  boolean holdsDataElsewhere() {
+  public boolean holdsDataElsewhere() {
     for (int i = 0; i < gates.size(); i++) {
       if (!gates.get(i).equals(current) && gates.get(i).holdsData()) {
         return true;
@@ -409,7 +409,7 @@ public final class Outbox {
   }
 
   /// Whether so many batches wait that the client should not change to another gate.
-  boolean isBacklogged() {
+  public boolean isBacklogged() {
     return waiting.size() >= BACKLOG_BATCHES && holdsData();
   }
 

@@ -67,8 +67,7 @@ public final class Session implements SessionAccess, Subscriber {
   private final SessionActivity activity;
   private final StrayClient stray;
   private final SessionUser user;
-  private final @Nullable ClusterRules cluster;
-  private final Router router;
+
   private volatile LocalMember member;
   private volatile int protocol = RespEncoder.RESP2;
   private volatile int databaseIndex;
@@ -116,8 +115,6 @@ public final class Session implements SessionAccess, Subscriber {
     this.retained = new RetainedState(this, clientMemory);
     this.inbox = new Inbox(link, buffers, this::isReplyDue);
     this.stray = new StrayClient(this, server.clock().wallMs());
-    this.cluster = server.cluster() == null ? null : new ClusterRules(server.cluster(), this);
-    this.router = new Router(this, stray, cluster);
   }
 
   @Override
@@ -141,13 +138,8 @@ public final class Session implements SessionAccess, Subscriber {
   }
 
   /// The slots that another node assumes this member to have; null if it names none.
-  @Nullable SlotRange assumedSlots() {
+  public @Nullable SlotRange assumedSlots() {
     return link.assumedSlots();
-  }
-
-  /// Decides where its requests are executed.
-  public Router router() {
-    return router;
   }
 
   /// Whether it need not say who it is.
@@ -162,7 +154,7 @@ public final class Session implements SessionAccess, Subscriber {
 
   @Override
   public boolean isOnShardPort() {
-    return cluster != null && link.entrance() == Entrance.MEMBER;
+    return server().cluster() != null && link.entrance() == Entrance.MEMBER;
   }
 
   @Override
@@ -172,7 +164,7 @@ public final class Session implements SessionAccess, Subscriber {
 
   @Override
   public boolean isEarly() {
-    return cluster != null && cluster.isEarly();
+    return isOnShardPort() && member.shard() == ClusterAccess.NO_SHARD;
   }
 
   /// Through which door the client came.
@@ -407,26 +399,14 @@ public final class Session implements SessionAccess, Subscriber {
     return SessionRules.refusal(spec, request, this);
   }
 
-  /// Why no member of a cluster executes a command, wherever its keys are; or null.
-  public static @Nullable CommandError refusalOfAnyShard(
-      CommandSpec spec, Request request, ClusterAccess cluster) {
-    return ClusterRules.refusalOfAnyShard(spec, request, cluster);
-  }
-
-  StrayClient stray() {
+  /// Closes the client if it stays with a member that cannot serve it.
+  public StrayClient stray() {
     return stray;
-  }
-
-  /// What the client is told of a refusal.
-  public CommandError worded(CommandError refusal) {
-    return cluster == null
-        ? RoleRules.worded(refusal, this)
-        : cluster.worded(refusal, member.shard());
   }
 
   /// Whether a command may write: by itself, or by what it executes.
   public boolean writes(CommandSpec spec) {
-    return RoleRules.writes(spec, transaction);
+    return SessionRules.writes(spec, transaction);
   }
 
   /// Whether a command may need memory: by itself, or by what it executes.
@@ -436,7 +416,7 @@ public final class Session implements SessionAccess, Subscriber {
 
   /// Whether the client is to be closed, so that it looks for another node.
   public boolean isShutOut() {
-    return cluster != null && cluster.shutsOut();
+    return stray.isShutOut();
   }
 
   /// Why the client may not even connect, or null.

@@ -67,6 +67,13 @@ final class SessionRules {
     return null;
   }
 
+  /// Whether a command writes: by itself, or by what it executes.
+  static boolean writes(CommandSpec spec, Transaction transaction) {
+    return spec.handler() == FlowHandler.EXEC
+        ? transaction.queued().stream().anyMatch(queued -> queued.spec().has(CommandFlag.WRITE))
+        : spec.has(CommandFlag.WRITE);
+  }
+
   /// Whether a command needs memory: by itself, or by what it executes.
   static boolean needsMemory(CommandSpec spec, Session session) {
     return spec.has(CommandFlag.DENY_OOM)

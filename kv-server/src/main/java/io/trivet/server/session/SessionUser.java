@@ -12,6 +12,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.thread.RootTask;
 import io.trivet.storage.value.Bytes;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ public final class SessionUser {
 
   private volatile Account account;
   private @Nullable Call awaitedElsewhere;
+  private boolean isCrossShard;
 
   SessionUser(Session session, ClientLink link, AccessControl access) {
     this.session = session;
@@ -60,7 +62,7 @@ public final class SessionUser {
     if (behalf == null) {
       return received;
     }
-    Request request = session.router().admit(selectDatabase(received));
+    Request request = readCrossShardPrefix(selectDatabase(received));
     Account other = behalf.account(request);
     Account next = other == null ? access.trusted() : other;
     if (!next.equals(account)) { // a volatile write would cost each request
@@ -69,13 +71,38 @@ public final class SessionUser {
     return other == null ? request : request.tail(OnBehalf.WORDS);
   }
 
+  /// Reads the [CrossShardPrefix] of another node's request, each time that the request comes.
+  ///
+  /// @return the request without it; an unknown command if it is malformed
+  private Request readCrossShardPrefix(Request request) {
+    isCrossShard = CrossShardPrefix.isOn(request);
+    if (!isCrossShard) {
+      return request;
+    }
+    List<Transaction.Watched> watches = CrossShardPrefix.decode(request.word(1));
+    if (watches == null) {
+      session.dropTransaction();
+      return request;
+    }
+    if (session.inTransaction()) {
+      session.unwatch();
+      session.transaction().watchRemotely(watches);
+    }
+    return request.tail(CrossShardPrefix.WORDS);
+  }
+
+  /// Whether another node has sent the present request for the whole cluster.
+  public boolean isCrossShard() {
+    return isCrossShard;
+  }
+
   /// Reverses [#admit] for the present request, which is to be read again.
   public Request asReceived(Request admitted) {
     if (behalf == null) {
       return admitted;
     }
     Request request = OnBehalf.of(user(), admitted);
-    if (session.router().isCrossShard()) {
+    if (isCrossShard) {
       request = CrossShardPrefix.of(session.transaction().watched(), request);
     }
     return DatabasePrefix.before(request, session.databaseIndex());

@@ -3,10 +3,13 @@ package io.trivet.server.session;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.pubsub.ChannelKind;
+import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ServingState;
+import io.trivet.server.view.ShardFacts;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
@@ -16,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 /// primary that is cut off.
 ///
 /// Threads: the session's loop.
-final class StrayClient {
+public final class StrayClient {
   /// So long refusals leave the connection open: a pipeline gets all its answers.
   private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -35,7 +38,7 @@ final class StrayClient {
 
   /// The member has judged a command. A transaction is not closed before its EXEC: a library would
   /// send the rest of it to the primary, without MULTI.
-  void judged(CommandSpec spec, boolean isRefused) {
+  public void judged(CommandSpec spec, boolean isRefused) {
     boolean isExec = spec.handler() == FlowHandler.EXEC;
     boolean fails = isRefused || (isExec && wasRefused && session.transaction().isBroken());
     if (!fails || session.isReadOnly()) {
@@ -55,18 +58,53 @@ final class StrayClient {
 
   /// Holds a refused command while this member changes its role. If it comes out as a standby, the
   /// client is closed like those before it: libraries retry after that, but not after READONLY.
-  void awaitRole(long timeoutMs, Runnable resume) {
+  public void awaitRole(long timeoutMs, Runnable resume) {
     GroupAccess group = session.server().group();
     group.awaitRole(
         timeoutMs,
         session.loop(),
         () -> {
-          if (group.serving() instanceof ServingState.Standby && !RoleRules.readsHere(session)) {
+          if (group.serving() instanceof ServingState.Standby
+              && !StandbyReads.areAllowed(session)) {
             session.abort();
           } else {
             resume.run();
           }
         });
+  }
+
+  /// Whether the client is closed without a word because the node is cut off: several libraries
+  /// look for another node only when their connections fail. A standby that can be read keeps its
+  /// clients, and the node's own port stays open for its operator. Any thread may ask.
+  boolean isShutOut() {
+    ClusterAccess cluster = session.server().cluster();
+    return cluster != null
+        && session.entrance() == Entrance.MEMBER
+        && cluster.shard() != ClusterAccess.NO_SHARD
+        && cluster.facts().isCutOff(session.server().clock().monotonicNs())
+        && !hearsOtherMember(cluster)
+        && switch (session.server().group().serving()) {
+          case ServingState.Serving _, ServingState.TooFewCopies _ -> false;
+          case ServingState.Standby standby ->
+              isNamedPrimary(cluster) || StandbyReads.stale(standby, session) != null;
+          case ServingState.Voter _, ServingState.Unsettled _ -> true;
+        };
+  }
+
+  /// Two members are a majority of their shard: it goes on nowhere else, and may wait here for its
+  /// operator's word.
+  private static boolean hearsOtherMember(ClusterAccess cluster) {
+    ClusterFacts facts = cluster.facts();
+    ShardFacts shard = facts.shard(cluster.shard());
+    return shard != null
+        && shard.shard().members().stream()
+            .anyMatch(member -> !member.equals(cluster.self()) && facts.isHeard(member));
+  }
+
+  /// Whether clients were last told to write here.
+  private static boolean isNamedPrimary(ClusterAccess cluster) {
+    ShardFacts shard = cluster.facts().shard(cluster.shard());
+    return shard != null && shard.primary().isOn(cluster.self());
   }
 
   /// Whether this node may have such subscribers; any thread may ask.

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -132,6 +133,16 @@ public final class Transaction {
 
   public List<Queued> queued() {
     return queued;
+  }
+
+  /// Whether any queued command passes a test.
+  public boolean queues(Predicate<CommandSpec> test) {
+    for (Queued each : queued) {
+      if (test.test(each.spec())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// How many of the queued commands statistics and monitors have heard of, in any attempt of EXEC.

@@ -15,7 +15,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.GroupSettings.Bootstrap;
-import io.trivet.server.session.Router;
+import io.trivet.server.route.Router;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.time.SettableClock;
 import java.util.Arrays;

@@ -8,11 +8,11 @@ import io.trivet.server.command.CommandTable;
 import io.trivet.server.crossshard.host.RunningShards;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.resp.Request;
+import io.trivet.server.route.InFlight;
+import io.trivet.server.route.LocalShards;
+import io.trivet.server.route.Route;
 import io.trivet.server.session.Entrance;
-import io.trivet.server.session.InFlight;
 import io.trivet.server.session.LocalMember;
-import io.trivet.server.session.LocalShards;
-import io.trivet.server.session.Route;
 import io.trivet.server.session.Signpost;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
@@ -119,7 +119,7 @@ final class SimPorts {
         local.add(members.computeIfAbsent(group, _ -> member(shard, group)));
       }
     });
-    port.session().router().forNodePort(local, IDLE);
+    port.router().forNodePort(local, IDLE);
     Request words = words(request);
     Route route = port.route(spec(words), words);
     if (route instanceof Route.Local(int shard)) {

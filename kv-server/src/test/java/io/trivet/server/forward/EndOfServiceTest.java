@@ -8,6 +8,7 @@ import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -157,8 +158,7 @@ final class EndOfServiceTest {
     long before = other.access().saves().appendedSequence();
     send("BLPOP " + there + " 0");
     await(() -> other.access().saves().appendedSequence() > before);
-    Thread stop = Thread.ofPlatform().start(members.port().listener()::close);
-    await(() -> stop.getState() == Thread.State.TIMED_WAITING || !stop.isAlive());
+    CompletableFuture<?> stop = member.listener().drain();
     member.listener().passLoops().join();
     other.releaseLog();
     assertThat(client.rest(5_000)).endsWith("\r\na\r\n<closed>");

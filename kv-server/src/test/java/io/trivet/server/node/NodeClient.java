@@ -6,6 +6,7 @@ import io.trivet.server.dispatch.RoutedClient;
 import io.trivet.server.execute.RequestState;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.resp.Request;
+import io.trivet.server.route.Router;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.LocalLink;
 import io.trivet.server.session.Outbox;
@@ -27,6 +28,7 @@ public final class NodeClient implements RoutedClient, LocalLink, Outbox.Sender 
   private final ArrayDeque<Request> requests = new ArrayDeque<>();
   private final Outbox outbox;
   private final Session session;
+  private final Router router;
   private boolean isParked;
   private boolean isTouched;
   private boolean isClosed;
@@ -39,6 +41,7 @@ public final class NodeClient implements RoutedClient, LocalLink, Outbox.Sender 
     this.entrance = entrance;
     this.outbox = node.outbox(this);
     this.session = node.open(outbox, this);
+    this.router = new Router(session);
     CommandError refusal = session.admission();
     if (refusal != null) {
       session.reply(refusal.reply(), 0);
@@ -92,6 +95,11 @@ public final class NodeClient implements RoutedClient, LocalLink, Outbox.Sender 
   /// Whether the connection is closed.
   public boolean isClosed() {
     return isClosed;
+  }
+
+  @Override
+  public Router router() {
+    return router;
   }
 
   @Override

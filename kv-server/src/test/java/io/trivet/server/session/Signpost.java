@@ -15,6 +15,8 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
+import io.trivet.server.route.Route;
+import io.trivet.server.route.Router;
 import io.trivet.server.script.Scripts;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.GroupAccess;
@@ -34,6 +36,7 @@ public final class Signpost {
   private static final AccessControl USERS = users();
 
   private final Session session;
+  private final Router router;
   private @Nullable Route last;
 
   /// A client of the port of a shard's member.
@@ -44,7 +47,7 @@ public final class Signpost {
     this(group, cluster, clock, loop, Entrance.MEMBER);
   }
 
-  /// A client of any port. For the node port, call [Router#forNodePort] on its [#session].
+  /// A client of any port. For the node port, call [Router#forNodePort] on its [#router].
   ///
   /// @param cluster null for a single node or a standalone group
   public Signpost(
@@ -90,6 +93,7 @@ public final class Signpost {
             traffic,
             new ClientMemory(Long.MAX_VALUE),
             new ClientTotals().newPart());
+    this.router = new Router(session);
   }
 
   /// What the rules of a cluster ask nothing of.
@@ -123,14 +127,19 @@ public final class Signpost {
     }
   }
 
-  /// Its session; [Session#member] is what [LocalShards#add] takes.
+  /// Its session; [Session#member] is what `LocalShards.add` takes.
   public Session session() {
     return session;
   }
 
+  /// Its router.
+  public Router router() {
+    return router;
+  }
+
   /// The router's decision.
   public Route route(CommandSpec spec, Request request) {
-    last = session.router().route(spec, request);
+    last = router.route(spec, request);
     return last;
   }
 
@@ -150,7 +159,7 @@ public final class Signpost {
   /// ask again.
   public boolean holds(Runnable resume) {
     if (last instanceof Route.Wait.Primary wait) {
-      session.router().await(wait, resume);
+      router.await(wait, resume);
       return true;
     }
     return false;

@@ -7,6 +7,8 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.Choice;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -28,7 +30,8 @@ final class ClientPauses {
       Client.subcommand("PAUSE", "3.0.0")
           .summary("Holds back the commands of all clients.")
           .complexity("O(1)")
-          .flags(CommandFlag.ADMIN, CommandFlag.ALL_NODES)
+          .flags(CommandFlag.ADMIN)
+          .routing(Routing.of(RequestPolicy.ALL_NODES))
           .history("6.2.0", "The mode, `WRITE` or `ALL`.")
           .arguments(TIMEOUT, MODE)
           .surplusError(ErrorText.CLIENT_PAUSE_MODE)
@@ -38,7 +41,8 @@ final class ClientPauses {
       Client.subcommand("UNPAUSE", "6.2.0")
           .summary("Lets the commands of all clients go on.")
           .complexity("O(N) where N is the number of clients held back")
-          .flags(CommandFlag.ADMIN, CommandFlag.ALL_NODES)
+          .flags(CommandFlag.ADMIN)
+          .routing(Routing.of(RequestPolicy.ALL_NODES))
           .handler(ClientPauses::unpause);
 
   private ClientPauses() {}

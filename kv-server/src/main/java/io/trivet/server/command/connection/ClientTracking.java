@@ -11,7 +11,9 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.command.RequiredChoice;
+import io.trivet.server.command.Routing;
 import io.trivet.server.command.Token;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -55,6 +57,7 @@ final class ClientTracking {
           .summary("Asks to be told of changes of keys that were read, or that have a prefix.")
           .complexity("O(N*log(N)), N being the number of prefixes")
           .arguments(STATUS, REDIRECT, PREFIXES, BCAST, OPTIN, OPTOUT, NOLOOP)
+          .routing(Routing.of(RequestPolicy.TRACKING))
           .handler(ClientTracking::track);
 
   static final CommandSpec CACHING =

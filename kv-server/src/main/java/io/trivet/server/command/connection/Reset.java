@@ -4,6 +4,8 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.SessionAccess;
 
@@ -15,6 +17,7 @@ final class Reset {
           .group(CommandGroup.CONNECTION)
           .summary("Makes the connection as it was when it was opened.")
           .complexity("O(1)")
+          .routing(Routing.of(RequestPolicy.TRACKING))
           .flags(
               CommandFlag.NOSCRIPT,
               CommandFlag.LOADING,

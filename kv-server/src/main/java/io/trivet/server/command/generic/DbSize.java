@@ -8,6 +8,9 @@ import static io.trivet.server.command.ShardStrategy.Plain.WHOLE_SHARDS;
 import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.txn.KeyspaceScan;
 
@@ -22,6 +25,7 @@ public final class DbSize {
           .summary("Returns the number of keys in the database.")
           .complexity("O(1)")
           .hints("request_policy:all_shards", "response_policy:agg_sum")
+          .routing(Routing.of(RequestPolicy.ALL_SHARDS, ResponsePolicy.SUM))
           .flags(READONLY, FAST)
           .categories(AclCategory.KEYSPACE)
           .acrossShards(WHOLE_SHARDS)

@@ -11,6 +11,9 @@ import static io.trivet.server.command.ShardStrategy.Plain.SPLIT;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.txn.KeyspaceTxn;
@@ -29,6 +32,7 @@ public final class Del {
           .summary("Deletes keys.")
           .complexity("O(N), N being the number of keys")
           .hints("request_policy:multi_shard", "response_policy:agg_sum")
+          .routing(Routing.of(RequestPolicy.MULTI_SHARD, ResponsePolicy.SUM))
           .flags(WRITE)
           .arguments(KEYS)
           .acrossShards(SPLIT)
@@ -42,6 +46,7 @@ public final class Del {
           .summary("Deletes keys without waiting for their memory to be freed.")
           .complexity("O(N), N being the number of keys")
           .hints("request_policy:multi_shard", "response_policy:agg_sum")
+          .routing(Routing.of(RequestPolicy.MULTI_SHARD, ResponsePolicy.SUM))
           .flags(WRITE, FAST)
           .arguments(KEYS)
           .acrossShards(SPLIT)

@@ -10,6 +10,9 @@ import static io.trivet.server.command.ShardStrategy.Plain.SPLIT;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -27,6 +30,7 @@ public final class Exists {
           .complexity("O(N), N being the number of keys")
           .history("3.0.3", "More than one key.")
           .hints("request_policy:multi_shard", "response_policy:agg_sum")
+          .routing(Routing.of(RequestPolicy.MULTI_SHARD, ResponsePolicy.SUM))
           .flags(READONLY, FAST)
           .arguments(KEYS)
           .acrossShards(SPLIT)

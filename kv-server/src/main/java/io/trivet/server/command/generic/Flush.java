@@ -9,6 +9,9 @@ import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.Choice;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.txn.KeyspaceTxn;
 
@@ -49,6 +52,7 @@ public final class Flush {
         .history("4.0.0", "ASYNC.")
         .history("6.2.0", "SYNC.")
         .hints("request_policy:all_shards", "response_policy:all_succeeded")
+        .routing(Routing.of(RequestPolicy.ALL_SHARDS, ResponsePolicy.SAME))
         .flags(WRITE)
         .optionsOnce()
         .categories(AclCategory.KEYSPACE, AclCategory.DANGEROUS)

@@ -11,6 +11,9 @@ import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Patterns;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.txn.KeyVisitor;
@@ -31,6 +34,7 @@ public final class Keys {
           .summary("Lists the keys of the database that match a pattern.")
           .complexity("O(N), N being the number of keys in the database")
           .hints("request_policy:all_shards", "nondeterministic_output_order")
+          .routing(Routing.of(RequestPolicy.ALL_SHARDS, ResponsePolicy.ELEMENTS).matching(PATTERN))
           .flags(READONLY)
           .categories(AclCategory.DANGEROUS)
           .arguments(PATTERN)

@@ -6,6 +6,9 @@ import static io.trivet.server.command.ShardStrategy.Plain.WHOLE_SHARDS;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.txn.KeyspaceScan;
 
@@ -20,6 +23,7 @@ public final class RandomKey {
           .summary("Returns a key of the database chosen at random.")
           .complexity("O(1)")
           .hints("request_policy:all_shards", "response_policy:special", "nondeterministic_output")
+          .routing(Routing.of(RequestPolicy.ALL_SHARDS, ResponsePolicy.RANDOM_KEY))
           .flags(READONLY)
           .acrossShards(WHOLE_SHARDS)
           .scanHandler(RandomKey::execute);

@@ -12,6 +12,9 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.ParsedArg;
 import io.trivet.server.command.Patterns;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.command.ScanOptions;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
@@ -41,6 +44,7 @@ public final class Scan {
           .complexity("O(1) a call, O(N) for all calls together, N being the number of keys")
           .history("6.0.0", "TYPE.")
           .hints("nondeterministic_output", "request_policy:special", "response_policy:special")
+          .routing(Routing.of(RequestPolicy.ALL_SHARDS, ResponsePolicy.CURSOR).matching(MATCH))
           .flags(READONLY)
           .arguments(CURSOR, MATCH, COUNT, TYPE)
           .acrossShards(WHOLE_SHARDS)

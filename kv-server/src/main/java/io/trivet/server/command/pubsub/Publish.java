@@ -11,6 +11,8 @@ import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.KeyFlag;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.pubsub.ChannelKind;
 import io.trivet.server.pubsub.Publication;
 import io.trivet.server.pubsub.RemoteSubscriptions;
@@ -47,6 +49,7 @@ final class Publish {
     return CommandSpec.named(name)
         .since(since)
         .group(CommandGroup.PUBSUB)
+        .routing(Routing.of(RequestPolicy.PUBLISH))
         .flags(
             CommandFlag.PUBSUB,
             CommandFlag.LOADING,

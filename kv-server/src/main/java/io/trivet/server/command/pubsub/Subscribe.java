@@ -12,6 +12,9 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyFlag;
 import io.trivet.server.command.Patterns;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.pubsub.ChannelKind;
 import io.trivet.server.pubsub.SentinelChannels;
 import io.trivet.server.reply.CommandError;
@@ -58,13 +61,13 @@ final class Subscribe {
     return CommandSpec.named(name)
         .since(since)
         .group(CommandGroup.PUBSUB)
+        .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.SUBSCRIPTION))
         .flags(
             CommandFlag.PUBSUB,
             CommandFlag.NOSCRIPT,
             CommandFlag.LOADING,
             CommandFlag.STALE,
             CommandFlag.SENTINEL,
-            CommandFlag.ALL_NODES,
             CommandFlag.WHILE_SUBSCRIBED);
   }
 

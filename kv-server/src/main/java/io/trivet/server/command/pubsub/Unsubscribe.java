@@ -11,6 +11,9 @@ import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyFlag;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.pubsub.ChannelKind;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.SessionAccess;
@@ -56,13 +59,13 @@ final class Unsubscribe {
     return CommandSpec.named(name)
         .since(since)
         .group(CommandGroup.PUBSUB)
+        .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.SUBSCRIPTION))
         .flags(
             CommandFlag.PUBSUB,
             CommandFlag.NOSCRIPT,
             CommandFlag.LOADING,
             CommandFlag.STALE,
             CommandFlag.SENTINEL,
-            CommandFlag.ALL_NODES,
             CommandFlag.WHILE_SUBSCRIBED);
   }
 

@@ -8,6 +8,9 @@ import static io.trivet.server.command.ShardStrategy.Plain.WHOLE_SHARDS;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 
@@ -31,7 +34,8 @@ final class FunctionSubcommand {
     return reading(name)
         .acrossShards(WHOLE_SHARDS)
         .flags(WRITE)
-        .hints("request_policy:all_shards", "response_policy:all_succeeded");
+        .hints("request_policy:all_shards", "response_policy:all_succeeded")
+        .routing(Routing.of(RequestPolicy.ALL_SHARDS, ResponsePolicy.SAME));
   }
 
   /// What is said to too many words.

@@ -6,6 +6,9 @@ import static io.trivet.server.command.CommandGroup.SCRIPTING;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -29,6 +32,7 @@ final class Kill {
         .complexity("O(1)")
         .flags(NOSCRIPT, ALLOW_BUSY)
         .hints("request_policy:all_shards", "response_policy:one_succeeded")
+        .routing(Routing.of(RequestPolicy.ALL_SHARDS, ResponsePolicy.ANY))
         .handler((Call _, ServerAccess server) -> kill(server, isFunction));
   }
 

@@ -16,6 +16,9 @@ import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Help;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -46,6 +49,7 @@ final class ScriptCommand {
           .complexity("O(N), N being the number of scripts asked for")
           .flags(NAMES_SCRIPTS)
           .hints("request_policy:all_shards", "response_policy:agg_logical_and")
+          .routing(Routing.of(RequestPolicy.ALL_SHARDS, ResponsePolicy.MIN))
           .arguments(SHAS)
           .handler(ScriptCommand::exists);
 
@@ -55,6 +59,7 @@ final class ScriptCommand {
           .complexity("O(N), N being the number of scripts")
           .flags(FORGETS_SCRIPTS)
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
+          .routing(Routing.of(RequestPolicy.ALL_SHARDS, ResponsePolicy.SAME))
           .history("6.2.0", "The options `ASYNC` and `SYNC`.")
           .arguments(oneOf("flush-type", FlushMode.class))
           .freeWords()
@@ -66,6 +71,7 @@ final class ScriptCommand {
           .complexity("O(N), N being the length of the script")
           .flags(STALE, BRINGS_SCRIPT)
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
+          .routing(Routing.of(RequestPolicy.ALL_SHARDS, ResponsePolicy.SAME))
           .arguments(TEXT)
           .handler(ScriptCommand::load);
 

@@ -15,6 +15,8 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FailoverRequest;
 import io.trivet.server.command.Help;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.command.ServerHandler;
 import io.trivet.server.command.SessionHandler;
 import io.trivet.server.reply.CommandError;
@@ -75,7 +77,7 @@ final class Cluster {
                       ClusterTopology.failureReports(call, session, NODE_ID)),
               subcommand("COUNTKEYSINSLOT", "3.0.0")
                   .summary("Tells how many keys this member has in a slot.")
-                  .flags(CommandFlag.NAMES_SLOT)
+                  .routing(Routing.of(RequestPolicy.SLOT))
                   .arguments(SlotKeys.SLOT)
                   .acrossShards(UNSUPPORTED)
                   .wholeKeyspaceHandler(SlotKeys.COUNT_KEYS),
@@ -100,7 +102,7 @@ final class Cluster {
                   .hints(NONDETERMINISTIC)
                   .summary("Lists keys that this member has in a slot.")
                   .complexity("O(N) where N is the number of keys asked for")
-                  .flags(CommandFlag.NAMES_SLOT)
+                  .routing(Routing.of(RequestPolicy.SLOT))
                   .arguments(SlotKeys.SLOT, SlotKeys.COUNT)
                   .acrossShards(UNSUPPORTED)
                   .wholeKeyspaceHandler(SlotKeys.GET_KEYS),

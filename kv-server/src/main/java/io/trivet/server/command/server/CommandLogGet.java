@@ -11,6 +11,9 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Help;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.ParsedArg;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -39,6 +42,7 @@ final class CommandLogGet {
           .summary("Returns the newest slow commands, large requests or large replies.")
           .complexity("O(N) where N is the number of entries returned")
           .hints("request_policy:all_nodes", "nondeterministic_output")
+          .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.COMMAND_LOG))
           .arguments(COUNT, TYPE)
           .handler(CommandLogGet::newest);
 
@@ -47,6 +51,7 @@ final class CommandLogGet {
           .summary("Returns the number of entries in a command log.")
           .complexity("O(1)")
           .hints("request_policy:all_nodes", "response_policy:agg_sum", "nondeterministic_output")
+          .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.COMMAND_LOG))
           .arguments(TYPE)
           .handler(CommandLogGet::count);
 
@@ -55,6 +60,7 @@ final class CommandLogGet {
           .summary("Clears a command log.")
           .complexity("O(N) where N is the number of entries")
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
+          .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.SAME))
           .arguments(TYPE)
           .handler(CommandLogGet::reset);
 
@@ -74,7 +80,7 @@ final class CommandLogGet {
         .since("8.1.0")
         .group(CommandGroup.SERVER)
         .flags(CommandFlag.ADMIN, CommandFlag.LOADING, CommandFlag.STALE)
-        .flags(CommandFlag.ALL_NODES, CommandFlag.ANY_SESSION);
+        .flags(CommandFlag.ANY_SESSION);
   }
 
   private static Type type(Bytes word) {

@@ -12,6 +12,9 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Help;
 import io.trivet.server.command.Patterns;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.config.ClusterWideOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigAccess;
@@ -52,7 +55,10 @@ final class ConfigGet {
           .complexity("O(N) where N is the number of names given")
           .history("7.0.0", "More than one pattern at a time.")
           .arguments(NAMES)
-          .forAllShards(request -> names(request, 1).anyMatch(GroupPolicyChange::isOfPolicy))
+          .routing(
+              Routing.allShardsIf(
+                  request -> names(request, 1).anyMatch(GroupPolicyChange::isOfPolicy),
+                  ResponsePolicy.SAME))
           .handler(ConfigGet::get);
 
   private static final CommandSpec SET =
@@ -63,14 +69,18 @@ final class ConfigGet {
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
           .arguments(SETTINGS)
           .secrets(ConfigGet::isSecret)
-          .forAllShards(request -> names(request, 2).allMatch(GroupPolicyChange::isOfPolicy))
+          .routing(
+              Routing.allShardsIf(
+                  request -> names(request, 2).allMatch(GroupPolicyChange::isOfPolicy),
+                  ResponsePolicy.SAME))
           .deferredHandler(ConfigGet::set, ConfigGet::setAtOnce);
 
   private static final CommandSpec RESETSTAT =
       subcommand("RESETSTAT", "2.0.0")
           .summary("Begins the statistics anew.")
           .complexity("O(1)")
-          .flags(CommandFlag.ALL_NODES, CommandFlag.ANY_SESSION)
+          .flags(CommandFlag.ANY_SESSION)
+          .routing(Routing.of(RequestPolicy.ALL_NODES))
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
           .handler(ConfigGet::resetStatistics);
 

@@ -10,6 +10,9 @@ import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
@@ -79,10 +82,11 @@ final class Info {
           .group(CommandGroup.SERVER)
           .summary("Shows facts and figures of the server.")
           .complexity("O(1)")
-          .flags(CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.ALL_NODES)
+          .flags(CommandFlag.LOADING, CommandFlag.STALE)
           .categories(AclCategory.DANGEROUS)
           .history("7.0.0", "More than one section at a time.")
           .hints("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
+          .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.INFO))
           .arguments(SECTIONS)
           .handler(Info::execute);
 

@@ -4,6 +4,9 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -18,7 +21,7 @@ final class Monitor {
           .summary("Shows all commands as they are executed.")
           .complexity("O(1)")
           .flags(CommandFlag.ADMIN, CommandFlag.NOSCRIPT, CommandFlag.LOADING, CommandFlag.STALE)
-          .flags(CommandFlag.ALL_NODES)
+          .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.MONITOR))
           .handler(Monitor::execute);
 
   private Monitor() {}

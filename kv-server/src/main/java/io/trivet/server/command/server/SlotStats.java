@@ -11,6 +11,8 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.command.SlotQuery;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -58,7 +60,7 @@ final class SlotStats {
                           oneOf("order", Order.class))
                       .after("ORDERBY")))
           .freeWords()
-          .forAllShards(_ -> true)
+          .routing(Routing.allShardsIf(_ -> true, ResponsePolicy.SLOT_STATS))
           .acrossShards(UNSUPPORTED)
           .wholeKeyspaceHandler(new ShardHandler(SlotStats::execute));
 

@@ -8,6 +8,9 @@ import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Help;
 import io.trivet.server.command.Int64Arg;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.ServerAccess;
@@ -39,6 +42,7 @@ final class SlowLogGet {
           .complexity("O(N) where N is the number of commands shown")
           .history("4.0.0", "Address and name of the client.")
           .hints("request_policy:all_nodes", "nondeterministic_output")
+          .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.COMMAND_LOG))
           .arguments(COUNT)
           .surplusError(ErrorText.UNKNOWN_SUBCOMMAND_OR_ARITY)
           .handler(SlowLogGet::newest);
@@ -48,6 +52,7 @@ final class SlowLogGet {
           .summary("Counts the slow commands kept.")
           .complexity("O(1)")
           .hints("request_policy:all_nodes", "response_policy:agg_sum", "nondeterministic_output")
+          .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.COMMAND_LOG))
           .handler(SlowLogGet::count);
 
   private static final CommandSpec RESET =
@@ -55,6 +60,7 @@ final class SlowLogGet {
           .summary("Forgets the slow commands.")
           .complexity("O(N) where N is the number of commands kept")
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
+          .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.SAME))
           .handler(SlowLogGet::reset);
 
   static final CommandSpec SPEC =
@@ -73,7 +79,7 @@ final class SlowLogGet {
         .since("2.2.12")
         .group(CommandGroup.SERVER)
         .flags(CommandFlag.ADMIN, CommandFlag.LOADING, CommandFlag.STALE)
-        .flags(CommandFlag.ALL_NODES, CommandFlag.ANY_SESSION);
+        .flags(CommandFlag.ANY_SESSION);
   }
 
   private static Reply newest(Call call, SessionAccess session) {

@@ -11,6 +11,9 @@ import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.reply.CommandError;
@@ -46,6 +49,7 @@ final class Wait {
           .complexity("O(1)")
           .flags(CommandFlag.ANY_SESSION)
           .hints("request_policy:all_shards", "response_policy:agg_min")
+          .routing(Routing.of(RequestPolicy.WRITTEN_SHARDS, ResponsePolicy.MIN))
           .arguments(REPLICAS, TIMEOUT)
           .deferredHandler(Wait::forReplicas, (call, session) -> standbys(session));
 
@@ -59,6 +63,7 @@ final class Wait {
           .complexity("O(1)")
           .flags(CommandFlag.ANY_SESSION)
           .hints("request_policy:all_shards", "response_policy:agg_min")
+          .routing(Routing.of(RequestPolicy.WRITTEN_SHARDS, ResponsePolicy.MIN))
           .arguments(LOCAL, AOF_REPLICAS, AOF_TIMEOUT)
           .deferredHandler(Wait::forDisk, (call, session) -> disks(session));
 

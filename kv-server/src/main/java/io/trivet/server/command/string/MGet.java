@@ -11,6 +11,9 @@ import static io.trivet.server.command.ShardStrategy.Plain.SPLIT;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.txn.KeyspaceTxn;
@@ -32,6 +35,7 @@ public final class MGet {
           .summary("Returns the strings stored at several keys.")
           .complexity("O(N), N being the number of keys")
           .hints("request_policy:multi_shard")
+          .routing(Routing.of(RequestPolicy.MULTI_SHARD, ResponsePolicy.ELEMENTS_BY_KEY))
           .flags(READONLY, FAST)
           .arguments(KEYS)
           .acrossShards(SPLIT)

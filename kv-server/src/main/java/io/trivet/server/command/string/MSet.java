@@ -18,6 +18,9 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Composition;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -45,6 +48,7 @@ public final class MSet {
           .summary("Stores strings at several keys.")
           .complexity("O(N), N being the number of keys")
           .hints("request_policy:multi_shard", "response_policy:all_succeeded")
+          .routing(Routing.of(RequestPolicy.MULTI_SHARD, ResponsePolicy.SAME))
           .flags(WRITE, DENY_OOM)
           .arguments(PAIRS)
           .acrossShards(SPLIT)

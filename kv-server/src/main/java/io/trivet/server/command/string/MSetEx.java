@@ -12,6 +12,7 @@ import static io.trivet.server.command.Composition.command;
 import static io.trivet.server.command.KeyFlag.OW;
 import static io.trivet.server.command.KeyFlag.UPDATE;
 
+import io.trivet.raft.PeerVersions;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.Choice;
@@ -20,6 +21,9 @@ import io.trivet.server.command.Composition;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.Routing;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -46,9 +50,11 @@ final class MSetEx {
           .summary("Stores strings at several keys, with an optional expiry and condition.")
           .complexity("O(N), N being the number of keys")
           .hints("request_policy:multi_shard", "response_policy:all_succeeded")
+          .routing(
+              Routing.of(RequestPolicy.MULTI_SHARD, ResponsePolicy.MIN)
+                  .splitUnless(CONDITION, PeerVersions.WITH_RECOVERY))
           .flags(WRITE, DENY_OOM)
           .arguments(NUMKEYS, PAIRS, CONDITION, Expiration.OR_KEEPTTL)
-          .indivisibleWith(CONDITION)
           .acrossShards(new ShardStrategy.Compose(MSetEx::compose))
           .entryHandler(MSetEx::execute);
 

@@ -23,7 +23,8 @@ final class Multi {
               CommandFlag.STALE,
               CommandFlag.FAST,
               CommandFlag.ALLOW_BUSY,
-              CommandFlag.NOT_QUEUED)
+              CommandFlag.NOT_QUEUED,
+              CommandFlag.OPENS_TRANSACTION)
           .handler(Multi::execute);
 
   private Multi() {}

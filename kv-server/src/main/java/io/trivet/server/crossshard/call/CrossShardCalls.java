@@ -12,7 +12,7 @@ import io.trivet.server.execute.RequestState;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
-import io.trivet.server.session.CrossShardRules;
+import io.trivet.server.route.CrossShardRules;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.thread.RootTask;
 import java.util.HashMap;

@@ -25,7 +25,6 @@ import io.trivet.server.script.ReplyHints;
 import io.trivet.server.script.RunningScript;
 import io.trivet.server.script.Script;
 import io.trivet.server.script.ScriptFlag;
-import io.trivet.server.session.RoleRules;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.value.Bytes;
@@ -183,7 +182,7 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
       CommandSpec spec, Request request, CallingScript caller, long startedNs) {
     Command command = new Command(session.databaseIndex(), spec, request);
     Reply reply;
-    if (RoleRules.usesKeyspace(spec)) {
+    if (spec.usesKeyspace()) {
       reply = log.call(command, site(spec, request));
     } else if (spec.selectsDatabase()) {
       reply = executeHere(command, caller);

@@ -11,7 +11,7 @@ import io.trivet.server.crossshard.call.PipelineBatch.Entry;
 import io.trivet.server.execute.Client;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestReader;
-import io.trivet.server.session.CrossShardRules;
+import io.trivet.server.route.CrossShardRules;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.session.Transaction.Queued;
@@ -75,7 +75,7 @@ public final class PipelineBatcher {
     }
     PipelineBatch batch = new PipelineBatch(client, this, entries);
     List<Queued> writes = batch.commands().stream().filter(PipelineBatcher::writes).toList();
-    CrossShardRules.shards(writes, session).stream().forEach(session.router()::wroteTo);
+    CrossShardRules.shards(writes, session).stream().forEach(client.router()::wroteTo);
     return batch;
   }
 
@@ -160,7 +160,7 @@ public final class PipelineBatcher {
   /// The next command or whole transaction; null if it may not join.
   private @Nullable Entry next(RequestReader behind) {
     Queued command = nextCommand(behind);
-    if (command == null || !command.spec().name().equals("multi")) {
+    if (command == null || !command.spec().has(CommandFlag.OPENS_TRANSACTION)) {
       return command != null && mayJoin(command)
           ? new Entry(null, List.of(command), null, behind.readBytes())
           : null;

@@ -13,7 +13,6 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
-import io.trivet.server.session.RoleRules;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import java.util.ArrayList;
@@ -62,12 +61,12 @@ public final class SplitQueue {
   }
 
   private static boolean goesHome(CommandSpec spec) {
-    return RoleRules.usesKeyspace(spec) || spec.selectsDatabase();
+    return spec.usesKeyspace() || spec.selectsDatabase();
   }
 
   /// Whether home's reply is the client's.
   public boolean usesOnlyData() {
-    return all.stream().allMatch(each -> RoleRules.usesKeyspace(each.spec()));
+    return all.stream().allMatch(each -> each.spec().usesKeyspace());
   }
 
   /// Whether home replies to every command, after [#checkPermissions].
@@ -91,7 +90,7 @@ public final class SplitQueue {
       Reply refusal = denied.get(each);
       if (refusal != null) {
         add.accept(counted(refusal));
-      } else if (RoleRules.usesKeyspace(each.spec())) {
+      } else if (each.spec().usesKeyspace()) {
         keep.accept(each);
       } else {
         if (goesHome(each.spec())) {

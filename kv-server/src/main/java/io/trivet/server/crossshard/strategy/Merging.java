@@ -8,27 +8,41 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/// Applies a command's [ResponsePolicy] to the replies of several shards.
-final class Merging {
+/// The rules by which a [ResponsePolicy] merges the replies of several shards, with or without a
+/// transaction.
+public final class Merging {
 
   private Merging() {}
 
+  /// Merges replies.
+  ///
   /// @param replies none of which is an error
   /// @param order for each key, the index of its shard's reply
-  static Reply merge(CommandSpec spec, List<Reply> replies, int[] order) {
+  public static Reply merge(CommandSpec spec, List<Reply> replies, int[] order) {
     if (replies.size() == 1) {
       return replies.getFirst();
     }
-    return switch (ResponsePolicy.of(spec)) {
+    return switch (spec.routing().response()) {
       case SUM -> Reply.integer(replies.stream().mapToLong(Merging::number).sum());
-      case SAME, LEAST, ANY -> // MSETEX succeeds with 1, and fails its condition with 0
-          replies.getFirst() instanceof Reply.Int64
-              ? Collections.min(replies, Comparator.comparingLong(Merging::number))
-              : replies.getFirst();
+      case MIN -> min(replies);
+      case SAME, ANY -> replies.getFirst();
       case ELEMENTS -> Reply.array(replies.stream().flatMap(r -> elements(r).stream()).toList());
       case ELEMENTS_BY_KEY -> byKey(replies, order);
+      case CURSOR, RANDOM_KEY, SLOT_STATS, COMMAND_LOG, INFO, MONITOR, SUBSCRIPTION ->
+          throw new IllegalArgumentException(spec + " needs its request to merge replies");
     };
+  }
+
+  private static Reply min(List<? extends Reply> replies) {
+    if (replies.getFirst() instanceof Reply.Int64) {
+      return Collections.min(replies, Comparator.comparingLong(Merging::number));
+    }
+    return Reply.array(
+        IntStream.range(0, elements(replies.getFirst()).size())
+            .mapToObj(i -> min(replies.stream().map(each -> elements(each).get(i)).toList()))
+            .toList());
   }
 
   private static Reply byKey(List<Reply> replies, int[] order) {

@@ -2,6 +2,7 @@ package io.trivet.server.crossshard.strategy;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.ResponsePolicy;
 import io.trivet.server.crossshard.protocol.Claim;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.key.Slot;
@@ -24,11 +25,11 @@ final class WholeShards {
   }
 
   Plan plan() {
-    List<String> hints = call.spec().hints();
-    if (hints.contains("request_policy:special")) {
+    ResponsePolicy response = call.spec().routing().response();
+    if (response == ResponsePolicy.CURSOR) {
       return scan();
     }
-    boolean picksOne = hints.contains("response_policy:special");
+    boolean picksOne = response == ResponsePolicy.RANDOM_KEY;
     return new Plan.Round(
         planner.ranges().shards().stream().map(this::runOn).toList(),
         true,

@@ -1,4 +1,4 @@
-package io.trivet.server.session;
+package io.trivet.server.route;
 
 import io.trivet.raft.SlotRange;
 import io.trivet.server.command.CommandFlag;
@@ -7,10 +7,14 @@ import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.command.RemoteCallHandler;
+import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.command.ScanHandler;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.crossshard.host.RunningShard;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.KeySlot;
+import io.trivet.server.session.Session;
+import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
@@ -102,11 +106,15 @@ public final class CrossShardRules {
   /// Without data, a command runs only on the client's node, which is not enough for SCRIPT FLUSH
   /// or KILL.
   private static boolean mayBeQueued(CommandSpec spec) {
-    return RoleRules.usesKeyspace(spec)
-        ? isSupported(spec)
-        : spec.has(CommandFlag.BRINGS_SCRIPT)
-            || spec.has(CommandFlag.NAMES_SCRIPTS)
-            || Reach.of(spec) != Reach.EVERYTHING;
+    return spec.usesKeyspace() ? isSupported(spec) : !needsAllShards(spec);
+  }
+
+  /// Whether a queued command must reach all shards. SCRIPT LOAD and EXISTS need only one, because
+  /// the others get a script when they need it.
+  static boolean needsAllShards(CommandSpec spec) {
+    return spec.routing().request() == RequestPolicy.ALL_SHARDS
+        && !spec.has(CommandFlag.BRINGS_SCRIPT)
+        && !spec.has(CommandFlag.NAMES_SCRIPTS);
   }
 
   /// Whether a command outside MULTI reserves all shards. KEYS, SCAN, RANDOMKEY and DBSIZE promise
@@ -165,7 +173,7 @@ public final class CrossShardRules {
     List<Integer> slots = new ArrayList<>();
     KeyPositions positions = new KeyPositions();
     for (Transaction.Queued each : commands) {
-      if (RoleRules.usesKeyspace(each.spec())
+      if (each.spec().usesKeyspace()
           && (!onlyWrites || each.spec().mayWrite())
           && each.spec().hasKeys()
           && each.spec().keys(each.request(), positions)) {

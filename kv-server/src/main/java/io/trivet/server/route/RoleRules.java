@@ -1,20 +1,16 @@
-package io.trivet.server.session;
+package io.trivet.server.route;
 
 import io.trivet.raft.NodeAddress;
-import io.trivet.server.command.BlockingHandler;
-import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
-import io.trivet.server.command.KeyspaceHandler;
-import io.trivet.server.command.ScriptHandler;
-import io.trivet.server.command.ScriptRunner;
-import io.trivet.server.command.WholeKeyspaceHandler;
-import io.trivet.server.config.GroupOptions;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.Session;
+import io.trivet.server.session.StandbyReads;
+import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.key.Slot;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// script counts as a read where reads are served, and each write of it is refused by itself.
 ///
 /// Threads: those of the sessions.
-public final class RoleRules {
+final class RoleRules {
   /// Stands for all slots where a command names no key.
   private static final int ANY_SLOT = 0;
 
@@ -48,7 +44,7 @@ public final class RoleRules {
     if (spec.group() == CommandGroup.CLUSTER) {
       return null; // it refuses itself
     }
-    boolean writes = writes(spec, session.transaction());
+    boolean writes = session.writes(spec);
     if (!writes && !reads(spec, session.transaction())) {
       return null;
     }
@@ -57,8 +53,8 @@ public final class RoleRules {
       case ServingState.TooFewCopies _ -> writes ? new CommandError(ErrorText.NO_REPLICAS) : null;
       case ServingState.Unsettled _ -> new CommandError(ErrorText.CLUSTER_DOWN);
       case ServingState.Voter(NodeAddress primary) -> elsewhere(primary, spec, request, session);
-      case ServingState.Standby standby when !writes && readsHere(session) ->
-          stale(standby, spec, session);
+      case ServingState.Standby standby when !writes && StandbyReads.areAllowed(session) ->
+          StandbyReads.stale(standby, spec, session);
       case ServingState.Standby standby
           when mayWrite(spec, session.transaction()) && standby.primary() != null ->
           new CommandError(ErrorText.READ_ONLY);
@@ -91,47 +87,8 @@ public final class RoleRules {
     return primary == null ? refusal : new CommandError(ErrorText.REDIRECT, primary.place());
   }
 
-  static boolean readsHere(Session session) {
-    return session.isReadOnly() || session.server().config().get(GroupOptions.STANDBY_READS);
-  }
-
-  /// Why a command gets no old answer, or null. A script is let through to where its flags are
-  /// known, and [#staleForScript] is asked.
-  static @Nullable CommandError stale(
-      ServingState.Standby standby, CommandSpec spec, Session session) {
-    boolean isJudgedLater =
-        spec.handler() instanceof ScriptRunner
-            && session.entrance() == Entrance.MEMBER
-            && !session.inTransaction()
-            && !standby.isLoading();
-    return isJudgedLater ? null : stale(standby, session);
-  }
-
-  /// Why a script that is about to begin may not read, or null.
-  public static @Nullable CommandError staleForScript(Session session) {
-    return session.entrance() == Entrance.MEMBER
-            && session.server().group().serving() instanceof ServingState.Standby standby
-        ? stale(standby, session)
-        : null;
-  }
-
-  /// Why a reader that takes old answers gets none from this standby, or null.
-  static @Nullable CommandError stale(ServingState.Standby standby, Session session) {
-    int mostMs = session.server().config().get(GroupOptions.REPLICA_MAX_STALENESS_MS);
-    if (!standby.isOlderThan(mostMs)) {
-      return null;
-    }
-    return new CommandError(standby.isLoading() ? ErrorText.LOADING : ErrorText.MASTER_DOWN);
-  }
-
-  static boolean writes(CommandSpec spec, Transaction transaction) {
-    return spec.handler() == FlowHandler.EXEC
-        ? transaction.queued().stream().anyMatch(queued -> queued.spec().has(CommandFlag.WRITE))
-        : spec.has(CommandFlag.WRITE);
-  }
-
   /// A client of Sentinel looks for the primary when it hears READONLY, and knows no MOVED.
-  private static boolean mayWrite(CommandSpec spec, Transaction transaction) {
+  static boolean mayWrite(CommandSpec spec, Transaction transaction) {
     return spec.handler() == FlowHandler.EXEC
         ? transaction.queued().stream().anyMatch(queued -> queued.spec().mayWrite())
         : spec.mayWrite();
@@ -139,17 +96,8 @@ public final class RoleRules {
 
   static boolean reads(CommandSpec spec, Transaction transaction) {
     return spec.handler() == FlowHandler.EXEC
-        ? transaction.queued().stream().anyMatch(queued -> usesKeyspace(queued.spec()))
-        : usesKeyspace(spec);
-  }
-
-  /// Whether a command is executed on the keyspace, whatever its flags say.
-  public static boolean usesKeyspace(CommandSpec spec) {
-    return spec.handler() instanceof KeyspaceHandler
-        || spec.handler() instanceof WholeKeyspaceHandler
-        || spec.handler() instanceof BlockingHandler
-        || spec.handler() instanceof ScriptHandler
-        || spec.handler() == FlowHandler.WATCH;
+        ? transaction.queued().stream().anyMatch(queued -> queued.spec().usesKeyspace())
+        : spec.usesKeyspace();
   }
 
   /// The slot of the first key.

@@ -1,14 +1,20 @@
-package io.trivet.server.session;
+package io.trivet.server.route;
 
+import io.trivet.raft.SlotRange;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.Entrance;
+import io.trivet.server.session.LocalMember;
+import io.trivet.server.session.Session;
+import io.trivet.server.session.ShardError;
+import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.ServingState;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | of a single node or a standalone group | [RoleRules] |
 /// | of a shard port, or another node | [ClusterRules] |
-/// | of the node port | [NodePortRules], then [ClusterRules] if the member is local |
+/// | of the node port | [NodePortRouter], then [ClusterRules] if the member is local |
 ///
 /// It does no I/O and executes nothing. Limits of memory and disk are checked afterwards, by the
 /// member that was chosen.
@@ -31,25 +37,23 @@ public final class Router {
   public static final long WAIT_MS = 1_500;
 
   private final Session session;
-  private final StrayClient stray;
+
   private final @Nullable ClusterRules cluster;
-  private @Nullable NodePortRules nodePort;
+  private @Nullable NodePortRouter nodePort;
 
   /// The previous route, if it waited for a primary.
   private Route.Wait.@Nullable Primary waiting;
 
-  /// Whether the present request of another node has the [CrossShardPrefix].
-  private boolean isCrossShard;
-
-  Router(Session session, StrayClient stray, @Nullable ClusterRules cluster) {
+  /// The router of a client that has just connected.
+  public Router(Session session) {
     this.session = session;
-    this.stray = stray;
-    this.cluster = cluster;
+    ClusterAccess access = session.server().cluster();
+    this.cluster = access == null ? null : new ClusterRules(access, session);
   }
 
   /// From now on requests may go to any member, on this node or another.
   public void forNodePort(LocalShards members, InFlight inFlight) {
-    nodePort = new NodePortRules(session, members, inFlight);
+    nodePort = new NodePortRouter(session, members, inFlight);
   }
 
   /// A request of the node port's client has written to a shard that [#route] did not name.
@@ -57,29 +61,25 @@ public final class Router {
     Objects.requireNonNull(nodePort).wroteTo(shard);
   }
 
-  /// Reads the [CrossShardPrefix] of another node's request, each time that the request comes.
+  /// Routes a request again that a shard did not execute, because a split has changed its slots.
   ///
-  /// @return the request without it; an unknown command if it is malformed
-  Request admit(Request request) {
-    isCrossShard = CrossShardPrefix.isOn(request);
-    if (!isCrossShard) {
-      return request;
-    }
-    List<Transaction.Watched> watches = CrossShardPrefix.decode(request.word(1));
-    if (watches == null) {
-      session.dropTransaction();
-      return request;
-    }
-    if (session.inTransaction()) {
-      session.unwatch();
-      session.transaction().watchRemotely(watches);
-    }
-    return request.tail(CrossShardPrefix.WORDS);
+  /// @param queue of an EXEC; else empty
+  /// @param assumed the slots that the shard had when the request was first routed
+  /// @return never a route to a local member; [Route.Wait.Primary] while a slot has no shard
+  public Route reroute(
+      CommandSpec spec, Request request, Transaction queue, SlotRange assumed, ClusterFacts facts) {
+    return Objects.requireNonNull(nodePort).reroute(spec, request, queue, assumed, facts);
   }
 
-  /// Whether another node has sent the present request for the whole cluster.
-  public boolean isCrossShard() {
-    return isCrossShard;
+  /// A refusal by the session's member, in the words for the client's port.
+  public static CommandError worded(CommandError refusal, Session session) {
+    ClusterAccess access = session.server().cluster();
+    if (access == null) {
+      return RoleRules.worded(refusal, session);
+    }
+    return session.entrance().joinsSlots()
+        ? ShardError.of(refusal, session.member().shard(), access.facts())
+        : refusal;
   }
 
   /// The route of a request that the session is allowed to run. After [Route.Wait] the same request
@@ -89,7 +89,7 @@ public final class Router {
     if (rules == null) {
       return withoutCluster(spec, request);
     }
-    NodePortRules port = nodePort;
+    NodePortRouter port = nodePort;
     Route route =
         port == null ? atMember(rules, spec, request) : fromNodePort(port, rules, spec, request);
     if (route instanceof Route.Wait.Primary wait) {
@@ -106,14 +106,14 @@ public final class Router {
     GroupAccess group = member.server().group();
     ServingState serving = group.serving();
     if (serving instanceof ServingState.Serving) {
-      return member.route();
+      return Route.Local.of(member);
     }
     CommandError refusal = RoleRules.refusal(serving, spec, request, session);
     if (serving instanceof ServingState.Standby || serving.equals(ServingState.CUT_OFF)) {
-      stray.judged(spec, refusal != null);
+      session.stray().judged(spec, refusal != null);
     }
     if (refusal == null) {
-      return member.route();
+      return Route.Local.of(member);
     }
     long leftMs = WAIT_MS - group.unsettledMs();
     if (refusal.isOfRole() && leftMs > 0) {
@@ -126,13 +126,13 @@ public final class Router {
   }
 
   private Route atMember(ClusterRules rules, CommandSpec spec, Request request) {
-    if (isCrossShard) {
+    if (session.identity().isCrossShard()) {
       return rules.routeAtHome(session.member(), spec, request);
     }
     Route route = rules.route(session.member(), spec, request);
     boolean isRefused = !(route instanceof Route.Local);
     if ((isRefused || spec.handler() == FlowHandler.EXEC) && isStandbyOfAll()) {
-      stray.judged(spec, isRefused);
+      session.stray().judged(spec, isRefused);
     }
     return route;
   }
@@ -148,7 +148,7 @@ public final class Router {
   }
 
   private static Route fromNodePort(
-      NodePortRules port, ClusterRules rules, CommandSpec spec, Request request) {
+      NodePortRouter port, ClusterRules rules, CommandSpec spec, Request request) {
     Route placed = port.route(spec, request);
     if (!(placed instanceof Route.Local local)) {
       return placed;
@@ -190,6 +190,6 @@ public final class Router {
   /// instead.
   public void await(Route.Wait.Role wait, Runnable resume) {
     session.held();
-    stray.awaitRole(wait.leftMs(), resume);
+    session.stray().awaitRole(wait.leftMs(), resume);
   }
 }

@@ -1,4 +1,4 @@
-package io.trivet.server.session;
+package io.trivet.server.route;
 
 import io.trivet.server.view.ClusterFacts;
 

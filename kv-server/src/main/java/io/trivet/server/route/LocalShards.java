@@ -1,7 +1,6 @@
-package io.trivet.server.session;
+package io.trivet.server.route;
 
-import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.CommandTable;
+import io.trivet.server.session.LocalMember;
 import io.trivet.server.view.ClusterAccess;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +12,6 @@ public final class LocalShards {
   private final LocalMember own;
   private @Nullable LocalMember[] byShard = {};
   private int homeShard = ClusterAccess.NO_SHARD;
-
-  /// By the number of the command; empty before the first one.
-  private Reach[] reaches = {};
 
   /// @param own the member that owns the port, and never leaves
   public LocalShards(LocalMember own) {
@@ -57,14 +53,5 @@ public final class LocalShards {
   /// The member that owns the port.
   public LocalMember own() {
     return own;
-  }
-
-  Reach reach(CommandSpec spec) {
-    if (reaches.length == 0) {
-      CommandTable table = spec.table();
-      reaches = new Reach[table.size()];
-      Arrays.setAll(reaches, id -> Reach.of(table.byId(id)));
-    }
-    return reaches[spec.id()];
   }
 }

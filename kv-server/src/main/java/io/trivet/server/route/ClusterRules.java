@@ -1,15 +1,24 @@
-package io.trivet.server.session;
+package io.trivet.server.route;
 
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.crossshard.host.RunningShard;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.CrossShardPrefix;
+import io.trivet.server.session.Entrance;
+import io.trivet.server.session.KeySlot;
+import io.trivet.server.session.LocalMember;
+import io.trivet.server.session.Session;
+import io.trivet.server.session.ShardError;
+import io.trivet.server.session.StandbyReads;
+import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.GroupAccess;
@@ -36,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// A member's slots are those that its group has committed, and the map's only until then (E9).
 ///
 /// Threads: the session's event loop. One for each client.
-final class ClusterRules {
+public final class ClusterRules {
   private final ClusterAccess cluster;
   private final Session session;
   private final KeySlot keySlot = new KeySlot();
@@ -45,50 +54,6 @@ final class ClusterRules {
   ClusterRules(ClusterAccess cluster, Session session) {
     this.cluster = cluster;
     this.session = session;
-  }
-
-  /// Whether the client is closed without a word because the node is cut off: several libraries
-  /// look for another node only when their connections fail. A standby that can be read keeps its
-  /// clients, and the node's own port stays open for its operator. Any thread may ask.
-  boolean shutsOut() {
-    return session.entrance() == Entrance.MEMBER
-        && cluster.shard() != ClusterAccess.NO_SHARD
-        && cluster.facts().isCutOff(nowNs())
-        && !hearsOtherMember()
-        && switch (session.server().group().serving()) {
-          case ServingState.Serving _, ServingState.TooFewCopies _ -> false;
-          case ServingState.Standby standby ->
-              isNamedPrimary() || RoleRules.stale(standby, session) != null;
-          case ServingState.Voter _, ServingState.Unsettled _ -> true;
-        };
-  }
-
-  /// Two members are a majority of their shard: it goes on nowhere else, and may wait here for its
-  /// operator's word.
-  private boolean hearsOtherMember() {
-    ClusterFacts facts = cluster.facts();
-    ShardFacts shard = facts.shard(cluster.shard());
-    return shard != null
-        && shard.shard().members().stream()
-            .anyMatch(member -> !member.equals(cluster.self()) && facts.isHeard(member));
-  }
-
-  /// Whether clients were last told to write here.
-  private boolean isNamedPrimary() {
-    ShardFacts shard = cluster.facts().shard(cluster.shard());
-    return shard != null && shard.primary().isOn(cluster.self());
-  }
-
-  /// See [Session#isEarly].
-  boolean isEarly() {
-    return cluster.shard() == ClusterAccess.NO_SHARD && session.entrance() == Entrance.MEMBER;
-  }
-
-  /// A refusal of the member of a shard, in words for the port through which the client came.
-  CommandError worded(CommandError refusal, int shard) {
-    return session.entrance().joinsSlots()
-        ? ShardError.of(refusal, shard, cluster.facts())
-        : refusal;
   }
 
   /// Whether a member executes a request, and what happens to it otherwise.
@@ -101,46 +66,46 @@ final class ClusterRules {
     ServingState serving = group.serving();
     if (session.entrance() == Entrance.NODE
         && (serving instanceof ServingState.Serving || leavesKeysAlone(spec))) {
-      return member.route(); // what is not here is forwarded, a transaction at EXEC
+      return Route.Local.of(member); // what is not here is forwarded, a transaction at EXEC
     }
     SlotRange range = group.range();
     if (wantsPrimary() && isMisdirected(spec, serving, range)) {
       return rejected(member, ErrorText.CLUSTER_DOWN);
     }
     if (wantsPrimary() && leavesKeysAlone(spec) && isPrimary(serving)) {
-      return member.route(); // only EXEC says whether the transaction may use other shards
+      return Route.Local.of(member); // only EXEC says whether the transaction may use other shards
     }
     Transaction transaction = session.transaction();
-    boolean writes = RoleRules.writes(spec, transaction);
+    boolean writes = session.writes(spec);
     boolean usesData = writes || RoleRules.reads(spec, transaction);
     if (!usesData && session.entrance() != Entrance.MEMBER) {
-      return member.route(); // messages reach all nodes, whoever has their slot
+      return Route.Local.of(member); // messages reach all nodes, whoever has their slot
     }
-    if (usesData && isEarly() && session.awaitsConversion()) {
+    if (usesData && session.isEarly() && session.awaitsConversion()) {
       return rejected(member, ErrorText.LOADING);
     }
     ClusterFacts facts = cluster.facts();
     boolean joinsSlots = session.entrance().joinsSlots();
     int slot = keySlot.of(spec, request, transaction, joinsSlots ? facts : null, range);
     if (slot == KeySlot.NONE) {
-      return usesData ? withoutKeys(member, serving, spec, writes) : member.route();
+      return usesData ? withoutKeys(member, serving, spec, writes) : Route.Local.of(member);
     }
     if (slot == KeySlot.SEVERAL) {
-      return rejected(member, isEarly() ? ErrorText.SLOT_NOT_SERVED : ErrorText.CROSS_SLOT);
+      return rejected(member, session.isEarly() ? ErrorText.SLOT_NOT_SERVED : ErrorText.CROSS_SLOT);
     }
     if (!isOwn(slot, member, serving, range, facts)) {
       return ofOtherShard(member, slot, facts);
     }
     if (!usesData) {
-      return member.route(); // as in Redis, clients may listen to a standby
+      return Route.Local.of(member); // as in Redis, clients may listen to a standby
     }
     if (wantsPrimary() && keySlot.needsSeveralSlots(spec, request, transaction, slot)) {
       member.traffic().countMultiSlot();
     }
     return switch (serving) {
-      case ServingState.Serving _ -> member.route();
+      case ServingState.Serving _ -> Route.Local.of(member);
       case ServingState.TooFewCopies _ ->
-          writes ? rejected(member, ErrorText.NO_REPLICAS) : member.route();
+          writes ? rejected(member, ErrorText.NO_REPLICAS) : Route.Local.of(member);
       case ServingState.Standby standby when !writes && mayReadStandby() ->
           unlessStale(member, standby, spec);
       case ServingState.Standby _, ServingState.Voter _, ServingState.Unsettled _ ->
@@ -173,7 +138,7 @@ final class ClusterRules {
       return route(member, spec, request);
     }
     if (!CrossShardRules.fits(spec, request, transaction, home.slots())) {
-      return new Route.Coordinate(shard, member.route());
+      return new Route.Coordinate(shard, Route.Local.of(member));
     }
     return transaction.watched().stream().allMatch(each -> each.epoch() == home.epoch())
         ? route(member, spec, request)
@@ -185,7 +150,7 @@ final class ClusterRules {
   private boolean isMisdirected(CommandSpec spec, ServingState serving, @Nullable SlotRange range) {
     SlotRange assumed = session.assumedSlots();
     return (assumed != null && range != null && !assumed.equals(range))
-        || (!isPrimary(serving) && spec.name().equals("client|tracking"));
+        || (!isPrimary(serving) && spec.routing().request() == RequestPolicy.TRACKING);
   }
 
   static boolean isPrimary(ServingState state) {
@@ -208,7 +173,7 @@ final class ClusterRules {
 
   private Route ofOtherShard(LocalMember member, int slot, ClusterFacts facts) {
     ShardFacts shard = facts.ofSlot(slot);
-    if (facts.map() == null || isEarly()) { // such a client may know nothing of MOVED
+    if (facts.map() == null || session.isEarly()) { // such a client may know nothing of MOVED
       return rejected(member, ErrorText.SLOT_NOT_SERVED);
     }
     return shard == null || shard.number() == member.shard()
@@ -217,8 +182,8 @@ final class ClusterRules {
   }
 
   private Route unlessStale(LocalMember member, ServingState.Standby standby, CommandSpec spec) {
-    CommandError stale = RoleRules.stale(standby, spec, session);
-    return stale == null ? member.route() : rejected(member, stale);
+    CommandError stale = StandbyReads.stale(standby, spec, session);
+    return stale == null ? Route.Local.of(member) : rejected(member, stale);
   }
 
   private Route rejected(LocalMember member, ErrorText error) {
@@ -227,12 +192,15 @@ final class ClusterRules {
 
   /// Another node needs the error as it is: it retries those about the role.
   private Route rejected(LocalMember member, CommandError error) {
-    return new Route.Refuse.Rejected(wantsPrimary() ? error : worded(error, member.shard()));
+    return new Route.Refuse.Rejected(
+        session.entrance() == Entrance.NODE
+            ? ShardError.of(error, member.shard(), cluster.facts())
+            : error);
   }
 
   /// A standby does not invalidate all that it applies, so a client that tracks keys may not.
   private boolean mayReadStandby() {
-    return !wantsPrimary() && session.tracker() == null && RoleRules.readsHere(session);
+    return !wantsPrimary() && session.tracker() == null && StandbyReads.areAllowed(session);
   }
 
   /// In a transaction only an EXEC that executes it needs a shard.
@@ -248,9 +216,9 @@ final class ClusterRules {
       return rejected(member, ErrorText.CLUSTER_DOWN); // the node waits for its map or its members
     }
     return switch (serving) {
-      case ServingState.Serving _ -> member.route();
+      case ServingState.Serving _ -> Route.Local.of(member);
       case ServingState.TooFewCopies _ ->
-          writes ? rejected(member, ErrorText.NO_REPLICAS) : member.route();
+          writes ? rejected(member, ErrorText.NO_REPLICAS) : Route.Local.of(member);
       case ServingState.Standby standby when !wantsPrimary() ->
           writes ? rejected(member, ErrorText.READ_ONLY) : unlessStale(member, standby, spec);
       case ServingState.Voter _ when session.entrance() == Entrance.MEMBER -> ownPrimary(member);
@@ -299,7 +267,7 @@ final class ClusterRules {
   }
 
   /// Why no member of a cluster executes a command, wherever its keys are; or null.
-  static @Nullable CommandError refusalOfAnyShard(
+  public static @Nullable CommandError refusalOfAnyShard(
       CommandSpec spec, Request request, ClusterAccess cluster) {
     CommandError refusal = spec.refusalInCluster(request);
     return refusal == null ? otherDatabase(spec, request, cluster) : refusal;
@@ -316,6 +284,7 @@ final class ClusterRules {
     ClusterMap map = cluster.facts().map();
     return map == null || map.peerVersion() >= PeerVersions.WITH_RECOVERY
         ? null
-        : new CommandError(ErrorText.DATABASE_NEEDS_UPGRADE, spec.name().toUpperCase(Locale.ROOT));
+        : new CommandError(
+            ErrorText.DATABASE_NEEDS_UPGRADE, spec.toString().toUpperCase(Locale.ROOT));
   }
 }

@@ -1,4 +1,4 @@
-package io.trivet.server.session;
+package io.trivet.server.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,8 @@ import io.trivet.server.cluster.Served;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.ShardPort;
 import io.trivet.server.pubsub.ChannelKind;
+import io.trivet.server.session.Entrance;
+import io.trivet.server.session.Session;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.value.Bytes;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.trivet.server.session;
+package io.trivet.server.route;
 
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
@@ -18,6 +18,9 @@ import io.trivet.server.node.SteppedLoop;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.Entrance;
+import io.trivet.server.session.Signpost;
+import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.FailoverControl;
@@ -75,7 +78,7 @@ final class RouterFixture {
   /// The node port's client, which has not routed anything yet.
   Signpost nodePort() {
     client.session().transaction().close();
-    client.session().router().forNodePort(members, inFlight);
+    client.router().forNodePort(members, inFlight);
     return client;
   }
 

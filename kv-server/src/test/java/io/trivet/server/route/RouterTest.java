@@ -1,7 +1,7 @@
-package io.trivet.server.session;
+package io.trivet.server.route;
 
-import static io.trivet.server.session.RouterFixture.COMMANDS;
-import static io.trivet.server.session.RouterFixture.route;
+import static io.trivet.server.route.RouterFixture.COMMANDS;
+import static io.trivet.server.route.RouterFixture.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -13,6 +13,8 @@ import io.trivet.server.config.ConfigAccess;
 import io.trivet.server.config.ConfigSetException;
 import io.trivet.server.config.Setting;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.Entrance;
+import io.trivet.server.session.Signpost;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Objects;

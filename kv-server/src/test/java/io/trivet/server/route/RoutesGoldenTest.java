@@ -1,6 +1,6 @@
-package io.trivet.server.session;
+package io.trivet.server.route;
 
-import static io.trivet.server.session.RouterFixture.COMMANDS;
+import static io.trivet.server.route.RouterFixture.COMMANDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.map.ClusterMap;
@@ -11,6 +11,8 @@ import io.trivet.server.config.ConfigAccess;
 import io.trivet.server.config.ConfigSetException;
 import io.trivet.server.config.Rewrite;
 import io.trivet.server.config.Setting;
+import io.trivet.server.session.Entrance;
+import io.trivet.server.session.Signpost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

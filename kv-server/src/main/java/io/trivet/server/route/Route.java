@@ -1,21 +1,32 @@
-package io.trivet.server.session;
+package io.trivet.server.route;
 
 import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.session.LocalMember;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// What happens to one request, as the [Router] decides it. Nothing has been executed yet (I27).
 ///
 /// Threads: any; immutable.
 public sealed interface Route {
-  /// A member on this node executes the request, on the client's event loop. Each [LocalMember] has
-  /// one instance, so that this result allocates nothing.
+  /// A member on this node executes the request, on the client's event loop.
   ///
   /// @param shard of that member; 0 without a cluster, and for the node port's own member
-  record Local(int shard) implements Route {}
+  record Local(int shard) implements Route {
+    private static final Local[] CACHED =
+        IntStream.range(0, 1 << 10).mapToObj(Local::new).toArray(Local[]::new);
+
+    /// The route to a member, which for the first thousand shards allocates nothing.
+    static Local of(LocalMember member) {
+      int shard = member.shard();
+      return shard < CACHED.length ? CACHED[shard] : new Local(shard);
+    }
+  }
 
   /// The primary of one shard executes the request for a client of the node port.
   ///
@@ -91,6 +102,10 @@ public sealed interface Route {
     record Rejected(CommandError error) implements Refuse {}
 
     /// The node port finds no shard that could execute it. An EXEC discards its transaction.
-    record Unroutable(Reply reply) implements Refuse {}
+    record Unroutable(Reply reply) implements Refuse {
+      Unroutable(ErrorText error, Object... values) {
+        this(new CommandError(error, values).reply());
+      }
+    }
   }
 }

@@ -1,0 +1,72 @@
+package io.trivet.server.route;
+
+import io.trivet.raft.SlotRange;
+import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.config.ClusterOptions;
+import io.trivet.server.session.LocalMember;
+import io.trivet.server.session.Session;
+import io.trivet.server.view.ClusterFacts;
+import io.trivet.server.view.GroupAccess;
+import io.trivet.server.view.ShardFacts;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The origin of the present request of a node port's client.
+///
+/// Threads: the session's event loop.
+record ClientOrigin(Session session, LocalShards members, InFlight inFlight, WrittenShards written)
+    implements Origin {
+
+  @Override
+  public Route home() {
+    return Route.Local.of(members.home());
+  }
+
+  @Override
+  public ShardFacts defaultShard(ClusterFacts facts) {
+    ShardFacts own = facts.shard(members.home().shard());
+    return own == null ? facts.shards().getFirst() : own;
+  }
+
+  @Override
+  public List<ShardFacts> broadcastShards(RequestPolicy policy, ClusterFacts facts) {
+    return policy == RequestPolicy.WRITTEN_SHARDS ? written.among(facts) : facts.shards();
+  }
+
+  @Override
+  public @Nullable LocalMember member(int shard) {
+    return members.of(shard);
+  }
+
+  /// A client that tracks keys gets none: one session at the primary must do all its reads and
+  /// writes (ADR 0026).
+  @Override
+  public @Nullable LocalMember primary(ShardFacts shard) {
+    LocalMember member = members.of(shard.number());
+    if (member == null || session.tracker() != null) {
+      return null;
+    }
+    GroupAccess group = member.server().group();
+    if (!ClusterRules.isPrimary(group.serving())) {
+      return null;
+    }
+    // Around a split the facts lag behind. A forwarded request waits until they have caught up.
+    SlotRange range = group.range();
+    return range == null || range.equals(shard.range()) ? member : null;
+  }
+
+  @Override
+  public int watchedShard() {
+    return inFlight.watchedShard();
+  }
+
+  @Override
+  public boolean canPublish() {
+    return session.tracker() == null;
+  }
+
+  @Override
+  public boolean isAtomic() {
+    return members.own().server().config().get(ClusterOptions.ATOMIC_MULTI_KEY_COMMANDS);
+  }
+}

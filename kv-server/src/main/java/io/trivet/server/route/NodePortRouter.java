@@ -1,0 +1,97 @@
+package io.trivet.server.route;
+
+import io.trivet.raft.SlotRange;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.FlowHandler;
+import io.trivet.server.resp.Request;
+import io.trivet.server.session.KeySlot;
+import io.trivet.server.session.LocalMember;
+import io.trivet.server.session.Session;
+import io.trivet.server.session.Transaction;
+import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.ClusterFacts;
+import java.util.Objects;
+
+/// Routes the requests of one client of the node port: [Placement] says where, and [PipelineOrder]
+/// when.
+///
+/// Threads: the session's event loop.
+final class NodePortRouter {
+  private final Session session;
+  private final ClusterAccess cluster;
+  private final ClientOrigin origin;
+  private final PipelineOrder order;
+  private final WrittenShards written = new WrittenShards();
+  private final KeySlot keySlot = new KeySlot();
+
+  /// The layout at the client's last WATCH.
+  private int watchLayout;
+
+  NodePortRouter(Session session, LocalShards members, InFlight inFlight) {
+    this.session = session;
+    this.cluster = Objects.requireNonNull(members.own().server().cluster());
+    this.origin = new ClientOrigin(session, members, inFlight, written);
+    this.order = new PipelineOrder(session, inFlight, members.own().server().config());
+  }
+
+  /// The member to which a route of [#route] leads.
+  LocalMember member(Route.Local route) {
+    return Objects.requireNonNull(origin.member(route.shard()));
+  }
+
+  void wroteTo(int shard) {
+    written.add(shard);
+  }
+
+  Route route(CommandSpec spec, Request request) {
+    Transaction transaction = session.transaction();
+    boolean isExec = spec.handler() == FlowHandler.EXEC;
+    if (isExec ? !transaction.isOpen() || transaction.isBroken() : transaction.isOpen()) {
+      return order.admitInTransaction(origin.home(), spec);
+    }
+    ClusterFacts facts = cluster.facts();
+    if (facts.map() == null) {
+      return order.admit(origin.home(), spec, facts);
+    }
+    if (spec.handler() instanceof FlowHandler) {
+      checkWatches(transaction, facts);
+    }
+    int slot = keySlot.of(spec, request, transaction, facts);
+    Route placed = Placement.of(spec, request, transaction, slot, facts, origin);
+    if (placed == null) {
+      placed = new Route.Wait.Primary(facts, session.server().clock().monotonicNs());
+    }
+    Route route = order.admit(placed, spec, facts);
+    if (route instanceof Route.Local local
+        && keySlot.needsSeveralSlots(spec, request, transaction, slot)
+        && !spec.routing().request().isLocal()) {
+      member(local).traffic().countMultiSlot(); // a primary elsewhere counts for itself
+    }
+    written.add(route, spec, request, transaction, facts);
+    return route;
+  }
+
+  /// After a split, a watched key may be in another shard.
+  private void checkWatches(Transaction transaction, ClusterFacts facts) {
+    if (watchLayout != facts.layout()
+        && (origin.watchedShard() != ClusterAccess.NO_SHARD || transaction.hasRemoteWatches())) {
+      transaction.loseWatch();
+    }
+    watchLayout = facts.layout();
+  }
+
+  /// See [Router#reroute].
+  Route reroute(
+      CommandSpec spec, Request request, Transaction queue, SlotRange assumed, ClusterFacts facts) {
+    // The other shards have already executed their parts of a broadcast.
+    boolean isPart = spec.routing().request().isBroadcast() && assumed.count() < SlotRange.SLOTS;
+    Origin resend = new ResendOrigin(assumed, origin.isAtomic() && !isPart);
+    int slot = keySlot.of(spec, request, queue, facts);
+    Route route = Placement.of(spec, request, queue, slot, facts, resend);
+    if (route == null) {
+      return new Route.Wait.Primary(facts, session.server().clock().monotonicNs());
+    }
+    written.add(route, spec, request, queue, facts);
+    return route;
+  }
+}
