@@ -683,6 +683,11 @@ public final class CommandSpec {
       return build(handler);
     }
 
+    /// The same for a command that changes the expiry of its key.
+    public CommandSpec expiryHandler(EntryHandler.OfExpiry expiry) {
+      return entryHandler(expiry);
+    }
+
     /// A command that takes something of its keys to another server.
     public CommandSpec remoteCallHandler(RemoteCallHandler handler) {
       return build(handler);

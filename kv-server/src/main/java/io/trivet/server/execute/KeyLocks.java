@@ -31,7 +31,7 @@ public final class KeyLocks {
   /// Fewer gain nothing by being prefetched.
   private static final int LEAST_PREFETCHED = 3;
 
-  private record Key(int database, int slot, Bytes key, boolean withValue) {}
+  private record Key(int database, int slot, Bytes key, boolean withValue, boolean changesExpiry) {}
 
   private final List<Key> keys = new ArrayList<>();
   private int[] slots = new int[8];
@@ -55,10 +55,19 @@ public final class KeyLocks {
   }
 
   public void add(int database, Bytes key, boolean withValue) {
+    add(database, key, withValue, false);
+  }
+
+  private void add(int database, Bytes key, boolean withValue, boolean changesExpiry) {
     int slot = Slot.of(key.array());
     addSlot(slot);
-    keys.add(new Key(database, slot, key, withValue));
+    keys.add(new Key(database, slot, key, withValue, changesExpiry));
     heapBytes += KEY_BYTES + key.length();
+  }
+
+  /// Adds a key whose expiry may be changed after other changes.
+  void addForExpiry(int database, Bytes key) {
+    add(database, key, false, true);
   }
 
   void addSlot(int slot) {
@@ -131,8 +140,10 @@ public final class KeyLocks {
       try {
         if (key.withValue()) {
           txn.requireResident(key.key());
-        } else {
+        } else if (key.changesExpiry()) {
           txn.requireKnown(key.key());
+        } else {
+          txn.requireMetadata(key.key());
         }
       } catch (ColdMissException miss) {
         missing.addAll(miss.keys());

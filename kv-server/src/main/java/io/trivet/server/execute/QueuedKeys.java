@@ -2,6 +2,7 @@ package io.trivet.server.execute;
 
 import io.trivet.server.bytes.Int64Text;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.EntryHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Transaction;
@@ -34,7 +35,11 @@ public final class QueuedKeys {
     Request request = queued.request();
     CommandSpec spec = queued.spec();
     if (spec.hasKeys() && spec.keys(request, positions)) {
-      locks.add(request, positions, numberNow(database), CommandTraits.needsValues(spec));
+      if (spec.handler() instanceof EntryHandler.OfExpiry) {
+        locks.addForExpiry(numberNow(database), request.word(positions.word(0)));
+      } else {
+        locks.add(request, positions, numberNow(database), CommandTraits.needsValues(spec));
+      }
     }
     int word = spec.databaseWord(request);
     if (word >= 0 && spec.selectsDatabase()) {

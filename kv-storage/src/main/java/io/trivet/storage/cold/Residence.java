@@ -9,6 +9,7 @@ import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.page.Page;
+import io.trivet.storage.table.ColdRow;
 import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.LoadedString;
 import io.trivet.storage.table.RecordDescriptor;
@@ -193,6 +194,8 @@ public final class Residence {
           entry.string().complete(table, cell);
         } else if (entry != null && entry.isColdString() && acceptsRange(table.record(cell), key)) {
           ColdString.addRange(table, cell, entry.value());
+        } else if (entry != null && !entry.isColdString() && ColdRow.is(table.record(cell))) {
+          completePacked(table, cell, key, entry);
         }
       }
     } finally {
@@ -488,6 +491,16 @@ public final class Residence {
       Native.putInt(RecordDescriptor.valueAddress(record), table.expanded().add(collection));
       RecordDescriptor.flag(record, RecordDescriptor.VALUE_COLD, false);
       keyspace.addHeapBytes(collection.heapBytes());
+    }
+  }
+
+  private static void completePacked(SlotTable table, int cell, ColdKey key, ColdEntry entry) {
+    byte[] packed = entry.value().array();
+    try (LoadedString loaded =
+        new LoadedString(
+            key.key(), entry.version(), entry.kind(), entry.expiresAtMs(), packed.length)) {
+      loaded.put(packed, 0, packed.length);
+      loaded.complete(table, cell);
     }
   }
 

@@ -9,6 +9,7 @@ import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.store.StoredRows;
+import io.trivet.storage.table.ColdRow;
 import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.LoadedString;
 import io.trivet.storage.table.Space;
@@ -124,7 +125,8 @@ final class StoredEntries {
   private ColdKey namedAnew(ColdKey key) {
     return residence
         .coldKey(key.space(), key.slot(), key.key(), key.withValue())
-        .withRange(key.range());
+        .withRange(key.range())
+        .withMaxRowBytes(key.maxRowBytes());
   }
 
   private byte[] rowOf(ColdKey key) {
@@ -144,6 +146,9 @@ final class StoredEntries {
     if (entry.kind().isExpanded() && !key.withValue()) {
       return entry(entry);
     }
+    if (isLeftInRow(key, entry)) {
+      return coldString(entry, ColdRow.encode(entry.stringLength()));
+    }
     if (entry.isInPages()) {
       return inPages(key, entry, part);
     }
@@ -152,9 +157,17 @@ final class StoredEntries {
         : inOneRow(key, entry);
   }
 
-  /// Libraries and transaction records are only looked up for their content.
+  /// The record of a hash with field expiry needs the earliest of those times.
+  private static boolean isLeftInRow(ColdKey key, EntryRow entry) {
+    return !needsWholeString(key)
+        && !entry.isInPieces()
+        && !entry.kind().hasFieldTimes()
+        && entry.stringLength() > key.maxRowBytes();
+  }
+
+  /// Libraries are only looked up for their content.
   private static boolean needsWholeString(ColdKey key) {
-    return key.withValue() || key.space() == Space.LIBRARIES_ID || key.space() == Space.RECORDS_ID;
+    return key.withValue() || key.space() == Space.LIBRARIES_ID;
   }
 
   private static ColdEntry coldString(EntryRow entry, Bytes encoded) {

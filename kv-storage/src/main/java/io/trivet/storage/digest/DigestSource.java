@@ -7,6 +7,8 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.PageAddress;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.store.EntryRow;
+import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.table.ColdRow;
 import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.RecordDescriptor;
@@ -56,7 +58,13 @@ public final class DigestSource implements AutoCloseable {
   /// @param known keys of the range of which memory has the truth, be it that they are gone; null
   ///   if it knows all keys
   /// @param values of which memory has all but the content
-  public record Rest(int space, int database, @Nullable Set<Bytes> known, List<ColdValue> values) {
+  /// @param coldRows the store's keys of the [ColdRow]s
+  public record Rest(
+      int space,
+      int database,
+      @Nullable Set<Bytes> known,
+      List<ColdValue> values,
+      List<Bytes> coldRows) {
     /// Closes the snapshots of its values.
     public void close() {
       for (ColdValue each : values) {
@@ -105,7 +113,8 @@ public final class DigestSource implements AutoCloseable {
         int database = table.space().database();
         if (database != Space.NONE && database != Space.OF_STAGING) {
           Set<Bytes> known = table.isComplete() ? null : new HashSet<>();
-          Rest rest = new Rest(table.space().id(), database, known, new ArrayList<>());
+          Rest rest =
+              new Rest(table.space().id(), database, known, new ArrayList<>(), new ArrayList<>());
           rests.add(rest);
           walk(range, table, record -> add(table, record, rest, digest));
         }
@@ -114,7 +123,7 @@ public final class DigestSource implements AutoCloseable {
       rests.forEach(Rest::close);
       throw e;
     }
-    rests.removeIf(rest -> rest.known == null && rest.values.isEmpty());
+    rests.removeIf(rest -> rest.known == null && rest.values.isEmpty() && rest.coldRows.isEmpty());
     rests.sort(Comparator.comparingInt(Rest::space));
     return rests;
   }
@@ -147,6 +156,14 @@ public final class DigestSource implements AutoCloseable {
     }
     long expiresAtMs = RecordDescriptor.expiresAtMs(record);
     RecordKind kind = RecordDescriptor.kind(record);
+    if (ColdRow.is(record)) {
+      rest.coldRows.add(
+          Bytes.of(
+              new StoreKey()
+                  .entry(rest.space, table.slot(), KeyHash.order(table.hashOf(record)), key)
+                  .copy()));
+      return;
+    }
     if (ColdString.is(record)) {
       EntryRow entry =
           EntryRow.ofChunks(

@@ -180,6 +180,12 @@ final class SlotDigester implements AutoCloseable {
         if (known != null) {
           addEntries(rest, known, rows);
         }
+        for (Bytes row : rest.coldRows()) {
+          if (!rows.seek(row.array()) || !Arrays.equals(rows.key(), row.array())) {
+            throw damaged(range, null);
+          }
+          addEntry(rest, Set.of(), row.array(), rows.value());
+        }
         for (DigestSource.ColdValue each : rest.values()) {
           inRows.add(new InRows(rest, range.slot(), each.key(), each.entry(), each.paged()));
         }

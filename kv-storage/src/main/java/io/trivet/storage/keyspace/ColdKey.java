@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param isGuess whether no command has missed it yet: it is read only if that takes little, and a
 ///   failure of that concerns nobody
 /// @param range if not null: the key holds a large string, and these bytes of it are wanted
+/// @param maxRowBytes of a larger value in its entry's row, only the metadata is wanted
 public record ColdKey(
     int space,
     int slot,
@@ -22,7 +23,8 @@ public record ColdKey(
     boolean withValue,
     List<Page> blocks,
     boolean isGuess,
-    @Nullable Range range) {
+    @Nullable Range range,
+    int maxRowBytes) {
   /// The bytes `[from, to)` of a string, at least one.
   public record Range(int from, int to) {}
 
@@ -35,7 +37,7 @@ public record ColdKey(
       boolean withValue,
       List<Page> blocks,
       boolean isGuess) {
-    this(space, slot, key, departures, withValue, blocks, isGuess, null);
+    this(space, slot, key, departures, withValue, blocks, isGuess, null, Integer.MAX_VALUE);
   }
 
   /// An entry.
@@ -50,11 +52,17 @@ public record ColdKey(
 
   /// What is wanted, equal whenever it is missed.
   public ColdKey timeless() {
-    return new ColdKey(space, slot, key, 0, withValue, blocks, isGuess, range);
+    return new ColdKey(space, slot, key, 0, withValue, blocks, isGuess, range, Integer.MAX_VALUE);
   }
 
   /// The same key, of whose string these bytes are wanted.
   public ColdKey withRange(@Nullable Range wanted) {
-    return new ColdKey(space, slot, key, departures, withValue, blocks, isGuess, wanted);
+    return new ColdKey(
+        space, slot, key, departures, withValue, blocks, isGuess, wanted, maxRowBytes);
+  }
+
+  /// The same key with another [#maxRowBytes].
+  public ColdKey withMaxRowBytes(int bytes) {
+    return new ColdKey(space, slot, key, departures, withValue, blocks, isGuess, range, bytes);
   }
 }

@@ -77,7 +77,9 @@ public final class ColdString {
   /// Whether the record lacks the bytes `[from, to)`, and may grow by them.
   public static boolean accepts(long record, int from, int to) {
     long bytes = (long) RecordDescriptor.valueLength(record) - HEADER_BYTES + to - from;
-    return bytes <= Math.min(MAX_RANGE_BYTES, length(record) / 4) && find(record, from, to) == 0;
+    return !ColdRow.is(record)
+        && bytes <= Math.min(MAX_RANGE_BYTES, length(record) / 4)
+        && find(record, from, to) == 0;
   }
 
   /// Replaces the record in a cell by one that also has the range of these value bytes.

@@ -142,7 +142,12 @@ public final class BatchPlanner {
           EffectRecord.Transfer _ ->
           target.isReplaced = true;
       case EffectRecord.SetExpiry _ -> {
-        return false;
+        if (entry == null
+            || entry.kind().isExpanded()
+            || (entry.isValueCold() && !entry.isColdRow())) {
+          return false;
+        }
+        countValue(target, entry.contentBytes());
       }
       case EffectRecord.PutRange range -> {
         countValue(target, entry == null ? 0 : entry.contentBytes());
@@ -151,6 +156,8 @@ public final class BatchPlanner {
       default -> {
         if (entry != null && entry.kind().isExpanded()) {
           countPages(target, entry, effect);
+        } else if (entry != null) {
+          countValue(target, entry.contentBytes());
         }
       }
     }

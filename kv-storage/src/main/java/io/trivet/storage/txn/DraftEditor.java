@@ -314,6 +314,9 @@ public final class DraftEditor {
     }
     previous = entry;
     changes.settleUnlessEmptied(entry);
+    if (effect instanceof EffectRecord.SetExpiry) {
+      txn.lookup.requireForExpiry(entry);
+    }
     boolean isEdit = false;
     switch (effect) {
       case EffectRecord.PutString put ->

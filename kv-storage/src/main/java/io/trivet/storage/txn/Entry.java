@@ -5,6 +5,7 @@ import io.trivet.storage.effect.FrameKey;
 import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.table.ChunkedStrings;
+import io.trivet.storage.table.ColdRow;
 import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.DeletionVersions;
 import io.trivet.storage.table.RecordDescriptor;
@@ -269,6 +270,11 @@ public final class Entry implements FrameKey {
     return record != 0 && ColdString.is(record);
   }
 
+  /// True if the record is a [ColdRow].
+  boolean isColdRow() {
+    return record != 0 && ColdRow.is(record);
+  }
+
   /// Finds the record again, which loading a string or a range of it replaces.
   void refresh() {
     record = table.record(cell());
@@ -424,6 +430,7 @@ public final class Entry implements FrameKey {
 
   /// Changes the expiry of a live key; 0 removes it.
   void expireAt(long expiresAtMs) {
+    Invariant.check(!isColdRow(), "a row is changed that was not read", table.slot(), cell);
     if (expiresAtMs != RecordDescriptor.NO_EXPIRY || RecordDescriptor.expires(record)) {
       chunkIfStored();
       reshape(kind(), valueLength(), expiresAtMs, true);

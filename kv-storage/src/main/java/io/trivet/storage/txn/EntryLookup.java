@@ -35,6 +35,13 @@ final class EntryLookup implements Keyspace.ReadCounts {
   private static final int MOST_READS = 16;
   private static final int NO_KEY = -1;
 
+  /// The n-th key of a transaction that is only looked up comes with its value if that is at most
+  /// an n-th of this. So a few keys take one read, and many take little memory.
+  private static final int UNASKED_VALUE_BYTES = 2 << 20;
+
+  /// A smaller value takes less memory than its entry.
+  private static final int MIN_COLD_ROW_BYTES = 128;
+
   private record Redirection(
       Predicate<DatabaseKey> keys, ScratchTables tables, Runnable whenUnused) {
     boolean covers(Space space, long key, int keyLength) {
@@ -264,7 +271,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   /// Loads what a change of the expiry needs. Below peer version 3 the next checkpoint rewrites all
   /// chunks of a string (ADR 0078).
   void requireForExpiry(Entry entry) {
-    if (entry.isColdString() && keyspace.hasOlderPeers()) {
+    if (entry.isColdRow() || (entry.isColdString() && keyspace.hasOlderPeers())) {
       requireValue(entry);
     }
   }
@@ -351,7 +358,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
     txn.observe(space.assignedSequence());
     for (int reads = 0; entry.record() == 0 && !table.isComplete(); reads++) {
       entry.missed();
-      read(coldKey(entry, withValue), reads);
+      read(coldKey(entry, withValue).withMaxRowBytes(maxRowBytes(space)), reads);
       entry.bind(table, key, keyLength, hash);
     }
     if (entry.record() == 0) {
@@ -365,9 +372,17 @@ final class EntryLookup implements Keyspace.ReadCounts {
     return entry;
   }
 
+  /// A standby below peer version 4 would load all values of the frame, so they must fit here too.
+  private int maxRowBytes(Space space) {
+    return space.database() >= Space.NONE && (txn.isReplay() || keyspace.allowsFormat4())
+        ? Math.max(MIN_COLD_ROW_BYTES, UNASKED_VALUE_BYTES / entries.size())
+        : Integer.MAX_VALUE;
+  }
+
   private Entry again(Entry entry, boolean withValue) {
     if (entry.isMissed()) {
-      throw new ColdMissException(coldKey(entry, withValue));
+      throw new ColdMissException(
+          coldKey(entry, withValue).withMaxRowBytes(maxRowBytes(entry.table().space())));
     }
     changes.settle(entry);
     return entry;

@@ -225,6 +225,12 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
     lookup.requireForExpiry(lookup.entry(key));
   }
 
+  /// [#requireKnown] for a key whose expiry will not be changed. Among many keys, even a small
+  /// value may stay on disk.
+  public void requireMetadata(Bytes key) {
+    lookup.entry(key);
+  }
+
   /// [#requireResident(Bytes)] for many keys.
   ///
   /// @throws ColdMissException with all keys for which the checkpoint store must be asked

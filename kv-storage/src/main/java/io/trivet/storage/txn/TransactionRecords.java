@@ -98,6 +98,7 @@ public final class TransactionRecords {
   /// @throws ColdMissException if it must be loaded first
   public @Nullable Bytes get(Bytes id) {
     Entry entry = entry(id);
+    txn.lookup().requireValue(entry);
     return entry.isLive() ? entry.valueBytes(0, entry.valueLength()) : null;
   }
 

@@ -143,8 +143,8 @@ public final class Workload {
       txn.lock(slots, slots.length);
       List<ColdKey> missed;
       try {
-        require(txn, otherDatabase, chosen, false);
-        require(txn, database, chosen, usesValues);
+        require(txn, otherDatabase, chosen, false, true);
+        require(txn, database, chosen, usesValues, chosen.length == 1);
         if (chosen.length == 1 && database == otherDatabase) {
           change(txn, model, database, chosen[0], kinds, nowMs);
           if (leavesDueFields && usesValues) {
@@ -160,7 +160,7 @@ public final class Workload {
       } finally {
         txn.unlock();
       }
-      loader.load(missed);
+      loader.load(missed.stream().map(key -> key.withMaxRowBytes(8)).toList()); // as among many
     }
   }
 
@@ -214,11 +214,14 @@ public final class Workload {
     model.put(database, key, rest, held.expiresAtMs());
   }
 
-  private static void require(OwnedTxn txn, int database, Bytes[] keys, boolean withValues) {
+  private static void require(
+      OwnedTxn txn, int database, Bytes[] keys, boolean withValues, boolean isAlone) {
     txn.useDatabase(database);
     for (Bytes key : keys) {
       if (withValues) {
         ColdPages.requireWhole(txn, key);
+      } else if (isAlone) {
+        txn.requireMetadata(key);
       } else {
         txn.requireKnown(key);
       }

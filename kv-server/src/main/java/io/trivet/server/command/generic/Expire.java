@@ -40,26 +40,26 @@ public final class Expire {
   public static final CommandSpec EXPIRE =
       declaration("EXPIRE", "1.0.0", "Lets a key expire after a number of seconds.")
           .arguments(KEY, SECONDS, NX, XX, GT, LT)
-          .entryHandler((call, txn) -> expireIn(milliseconds(call.get(SECONDS), call), call, txn));
+          .expiryHandler((call, txn) -> expireIn(milliseconds(call.get(SECONDS), call), call, txn));
 
   /// The declaration of PEXPIRE.
   public static final CommandSpec PEXPIRE =
       declaration("PEXPIRE", "2.6.0", "Lets a key expire after a number of milliseconds.")
           .arguments(KEY, MILLISECONDS, NX, XX, GT, LT)
-          .entryHandler((call, txn) -> expireIn(call.get(MILLISECONDS), call, txn));
+          .expiryHandler((call, txn) -> expireIn(call.get(MILLISECONDS), call, txn));
 
   /// The declaration of EXPIREAT.
   public static final CommandSpec EXPIREAT =
       declaration("EXPIREAT", "1.2.0", "Lets a key expire at a second since 1970.")
           .arguments(KEY, UNIX_SECONDS, NX, XX, GT, LT)
-          .entryHandler(
+          .expiryHandler(
               (call, txn) -> expireAt(milliseconds(call.get(UNIX_SECONDS), call), call, txn));
 
   /// The declaration of PEXPIREAT.
   public static final CommandSpec PEXPIREAT =
       declaration("PEXPIREAT", "2.6.0", "Lets a key expire at a millisecond since 1970.")
           .arguments(KEY, UNIX_MILLISECONDS, NX, XX, GT, LT)
-          .entryHandler(
+          .expiryHandler(
               (Call call, KeyspaceTxn txn) -> expireAt(call.get(UNIX_MILLISECONDS), call, txn));
 
   private Expire() {}

@@ -28,7 +28,7 @@ public final class Persist {
           .complexity("O(1)")
           .flags(WRITE, FAST)
           .arguments(KEY)
-          .entryHandler(Persist::execute);
+          .expiryHandler(Persist::execute);
 
   private Persist() {}
 
