@@ -65,24 +65,14 @@ final class MatrixPairsTest {
           List<DataCommand> commands = deployment.start();
           ScenarioRunner runner = new ScenarioRunner(deployment);
           for (Scenario scenario : own) {
-            runner.run(
+            runner.runInBatches(
                 Stream.generate(() -> Sample.draw(scenario, commands, random))
-                    .limit(clients(scenario))
+                    .limit(scenario.clients())
                     .toList());
           }
           runner.finish();
         }
       }
     }
-  }
-
-  /// The cases of a cache must fit in its memory together.
-  private static int clients(Scenario scenario) {
-    return switch (scenario.data()) {
-      case SMALL, MOSTLY_EXPIRED -> 40;
-      case LARGE, COLD -> 4;
-      case MANY_ELEMENTS, BEYOND_MEMORY, MANY_KEYS -> scenario.server().isCache() ? 1 : 2;
-      case BEYOND_NODE -> 1;
-    };
   }
 }

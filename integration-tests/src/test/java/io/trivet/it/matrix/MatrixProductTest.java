@@ -60,12 +60,12 @@ final class MatrixProductTest {
       ScenarioRunner runner = new ScenarioRunner(deployment);
       for (Scenario scenario : Scenarios.product(Server.DURABLE, Client.DEFAULT, Event.NONE)) {
         if (scenario.placement() == placement && scenario.data() != Data.BEYOND_NODE) {
-          for (DataCommand command : share(commands, scenario)) {
-            Sample sample = new Sample(scenario, command, random.nextLong());
-            if (ONLY.matcher(scenario + "/" + command.name()).find()) {
-              runner.run(List.of(sample));
-            }
-          }
+          List<Sample> samples =
+              share(commands, scenario).stream()
+                  .map(command -> new Sample(scenario, command, random.nextLong()))
+                  .filter(sample -> ONLY.matcher(scenario + "/" + sample.command().name()).find())
+                  .toList();
+          runner.runInBatches(samples);
         }
       }
       runner.finish();

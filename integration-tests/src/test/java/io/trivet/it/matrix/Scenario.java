@@ -112,6 +112,16 @@ record Scenario(
     return data == Data.BEYOND_NODE || (server.isCache() && data.isHeavy());
   }
 
+  /// How many cases run at a time. Those of a cache must fit in its memory together.
+  int clients() {
+    return switch (data) {
+      case SMALL, MOSTLY_EXPIRED -> 32;
+      case LARGE, COLD -> 4;
+      case MANY_ELEMENTS, BEYOND_MEMORY, MANY_KEYS -> server.isCache() ? 1 : 2;
+      case BEYOND_NODE -> 1;
+    };
+  }
+
   /// The database that the client selects.
   int database() {
     return client == Client.OTHER_DATABASE ? 5 : 0;

@@ -14,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /// Runs cases on one deployment, injects their event, and collects what fails. A wrong reply or
 /// value is recorded and the run continues; an unhealthy deployment ends it.
@@ -35,6 +37,26 @@ final class ScenarioRunner {
 
   ScenarioRunner(Deployment deployment) {
     this.deployment = deployment;
+  }
+
+  /// Runs cases of one scenario, as many at a time as it allows.
+  void runInBatches(List<Sample> samples) throws IOException {
+    if (samples.isEmpty()) {
+      return;
+    }
+    Scenario scenario = samples.getFirst().scenario();
+    long startNs = System.nanoTime();
+    Stream<List<Sample>> alone =
+        samples.stream().filter(sample -> sample.command().isKeyless()).map(List::of);
+    Stream<List<Sample>> together =
+        samples.stream()
+            .filter(sample -> !sample.command().isKeyless())
+            .gather(Gatherers.windowFixed(scenario.clients()));
+    for (List<Sample> batch : Stream.concat(together, alone).toList()) {
+      run(batch);
+    }
+    long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+    System.out.printf("matrix: ran %s cases=%d ms=%d%n", scenario, samples.size(), ms);
   }
 
   /// Runs cases concurrently. They must have the same event.
