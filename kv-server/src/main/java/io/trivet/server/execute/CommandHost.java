@@ -1,5 +1,8 @@
 package io.trivet.server.execute;
 
+import io.trivet.storage.memory.RequestMeter;
+import java.util.function.LongSupplier;
+import io.trivet.server.lua.Interpreter;
 import io.trivet.server.command.CallingScript;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
@@ -43,6 +46,7 @@ final class CommandHost implements ScriptHost, CallingScript {
   private Reply uncounted = Reply.NONE;
 
   private long wallUs = NOT_ASKED;
+ private LongSupplier luaBytes = () -> 0;
 
   CommandHost(ScriptContext context, RunningScript running, ScriptRules rules) {
     this.context = context;
@@ -50,9 +54,12 @@ final class CommandHost implements ScriptHost, CallingScript {
     this.rules = rules;
   }
 
-  @Override
+  /// Charges the growth of this interpreter to the request.
+void meter(Interpreter interpreter) { long before = interpreter.memoryBytes(); luaBytes = () -> interpreter.memoryBytes() - before; }
+
+@Override
   public Reply execute(List<Bytes> command, int protocol) {
-    long nowNs = context.checkTime();
+    long nowNs = context.checkTime(); RequestMeter.lua(luaBytes.getAsLong());
     Reply reply = execute(Request.of(command), nowNs);
     if (reply instanceof Reply.Failure) {
       context.countError(uncounted);
@@ -132,7 +139,7 @@ final class CommandHost implements ScriptHost, CallingScript {
 
   @Override
   public @Nullable String poll() {
-    context.checkTime();
+    context.checkTime(); RequestMeter.lua(luaBytes.getAsLong());
     return running.isKilled() || context.isKilled() ? ErrorText.SCRIPT_KILLED.text() : null;
   }
 

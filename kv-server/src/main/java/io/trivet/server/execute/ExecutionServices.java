@@ -1,5 +1,6 @@
 package io.trivet.server.execute;
 
+import io.trivet.storage.memory.RequestBudget;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.session.BlockedCalls;
 import io.trivet.server.session.ClientPause;
@@ -14,7 +15,7 @@ public record ExecutionServices(
     WorkerPool workers,
     ColdLoader coldLoader,
     LogRoom logRoom,
-    MemoryRoom memoryRoom,
+    MemoryRoom memoryRoom, RequestBudget requestBudget,
     ClientPause clientPause,
     CommandObserver observer,
     LongSupplier appendedSequence,

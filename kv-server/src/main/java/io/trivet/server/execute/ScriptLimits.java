@@ -1,5 +1,6 @@
 package io.trivet.server.execute;
 
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.reply.ErrorText;
@@ -24,11 +25,8 @@ public final class ScriptLimits {
   /// For which they may hold up a standby's replay, a change of role, or the end of the server.
   private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// What a transaction keeps on the heap for a key that it has met, about.
-  private static final int KEY_BYTES = 128;
-
-  /// The same for a word of a write, to undo it.
-  private static final int WORD_BYTES = 64;
+  /// What an argument of a write takes in the frame besides its bytes, about.
+ private static final int WORD_BYTES = 16;
 
   public static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
@@ -38,7 +36,7 @@ public final class ScriptLimits {
   private final boolean isBrief;
   private long startedNs;
   private long looks;
-  private long keptBytes;
+  private int keyCount; private long lastReadBytes;
 
   public ScriptLimits(ExecutionServices services, Session session, OwnedTxn txn, boolean isBrief) {
     this.services = services;
@@ -84,19 +82,15 @@ public final class ScriptLimits {
         || !(state instanceof ServingState.Serving || state instanceof ServingState.TooFewCopies);
   }
 
-  /// Counts a command that is about to be executed: until the commit its keys are kept, and all its
-  /// words if it writes or publishes.
-  ///
-  /// @throws RollbackException if it is one too many (I36)
-  void count(CommandSpec spec, Request request) {
-    boolean writes = spec.has(CommandFlag.WRITE) || spec.has(CommandFlag.MAY_REPLICATE);
-    if (writes || spec.hasKeys()) {
-      for (int word = 1; word < request.count(); word++) {
-        keptBytes += request.length(word) + (writes ? WORD_BYTES : 0);
-      }
-    }
-    if (keptBytes + (long) KEY_BYTES * txn.keyCount() > MOST_BYTES) {
-      throw RollbackException.withError(ErrorText.SCRIPT_TOO_LARGE);
-    }
+  /// Charges a command that is about to be executed. Until the commit, the transaction keeps the
+/// arguments of a write, and the name of each key that it has not seen before.
+///
+/// @throws NoRoomException if it is one too many (I36)
+void count(CommandSpec spec, Request request) {
+  long bytes = txn.keyCount() > keyCount ? lastReadBytes : 0;
+  keyCount = txn.keyCount();
+  boolean writes = spec.has(CommandFlag.WRITE) || spec.has(CommandFlag.MAY_REPLICATE);
+  lastReadBytes = writes ? 0 : request.wordBytes();
+  txn.heap().hold(bytes + (writes ? request.wordBytes() + (long) WORD_BYTES * request.count() : 0));
   }
 }

@@ -45,11 +45,11 @@ public final class ScriptRun {
       RunningScript running,
       List<Bytes> keys,
       List<Bytes> arguments,
-      ScriptHost host) {
+      CommandHost host) {
     Script script = running.script();
     Interpreters interpreters = context.session().server().scripts().interpreters();
     Interpreter interpreter = interpreters.borrow();
-    context.show(running);
+    host.meter(interpreter); context.show(running);
     try {
       return running.isFunction()
           ? interpreter.call(script.chunk(), script.name(), keys, arguments, host)

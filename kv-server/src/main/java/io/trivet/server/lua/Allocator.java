@@ -1,5 +1,7 @@
 package io.trivet.server.lua;
 
+import io.trivet.storage.memory.RequestBudget;
+import io.trivet.storage.memory.RequestMeter;
 /// The memory of one Lua state, counted and limited. Garbage counts until it is collected.
 ///
 /// Lua answers a refusal with a `longjmp`, so it is refused only while Lua is in control, inside a
@@ -39,7 +41,7 @@ final class Allocator {
     this.granting = Structures.allocator(global);
     this.refusing = refusing;
     this.limitBytes = Math.min(limitBytes, HIGHEST_LIMIT_BYTES);
-    this.heapLimitBytes = Math.min(this.limitBytes, Runtime.getRuntime().maxMemory() / 4);
+    this.heapLimitBytes = Math.min(this.limitBytes, RequestBudget.REPLY_BYTES);
     this.pace = pace;
     this.onLargeBlock = onLargeBlock;
   }
@@ -84,7 +86,7 @@ final class Allocator {
     heapBytes += bytes;
     if (heapBytes > heapLimitBytes) {
       throw exhausted();
-    }
+    } RequestMeter.reply(heapBytes);
   }
 
   private LuaError exhausted() {

@@ -126,7 +126,7 @@ public final class MemberRun {
             data.workers(),
             data.coldLoader(),
             data.logRoom(),
-            data.memoryRoom(),
+            data.memoryRoom(), node.shares().requestBudget(),
             services.pause(),
             services.recorder(),
             data::appendedSequence,

@@ -1,5 +1,6 @@
 package io.trivet.server.member;
 
+import io.trivet.storage.memory.RequestBudget;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
@@ -36,7 +37,7 @@ public final class Shares {
   private final AllCheckpoints checkpoints = new AllCheckpoints();
   private final DescriptorPool connections = new DescriptorPool();
   private final BlockCache cache = new BlockCache(LEAST_BYTES);
-  private final DraftMemory drafts = new DraftMemory(Machine.heapBytes() / 4);
+  private final RequestBudget requestBudget = new RequestBudget(RequestBudget.NODE_BYTES); private final DraftMemory drafts = new DraftMemory(Machine.heapBytes() / 4);
   private volatile Share share;
 
   /// The share with which each running copy was opened.
@@ -82,7 +83,10 @@ public final class Shares {
     return share;
   }
 
-  /// The heap for the drafts of all shards.
+  /// The memory for the requests of all members.
+RequestBudget requestBudget() { return requestBudget; }
+
+/// The heap for the drafts of all shards.
   DraftMemory drafts() {
     return drafts;
   }

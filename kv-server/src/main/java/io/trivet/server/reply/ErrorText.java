@@ -78,7 +78,9 @@ public enum ErrorText {
   DRAFTS_TOO_LARGE(
       "OOM too many large transactions across shards are in progress on a node:"
           + " nothing was changed; try again, or use less data in one request"),
-  REPLY_TOO_LARGE(
+  OVER_REQUEST_BUDGET("OOM the request needs more memory than a node has for requests: nothing was changed; split it," + " or give the nodes more memory"),
+REQUEST_BUDGET_CONTENDED("OOM too many large requests are in progress on a node: nothing was changed; try again, or" + " use less data in one request"),
+REPLY_TOO_LARGE(
       "ERR the answer would take more memory than the node has for answers: ask for less at a"
           + " time"),
   DISK_RESERVE(

@@ -1,5 +1,7 @@
 package io.trivet.server.reply;
 
+import io.trivet.storage.memory.RequestBudget;
+import io.trivet.storage.memory.RequestMeter;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.BytesVisitor;
 import java.util.ArrayList;
@@ -9,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Adds up what an answer takes while it is made. A short request can name a large value a million
 /// times, and an element that takes two bytes in a collection takes forty outside of it: what would
-/// take the memory of the process is refused.
+/// take the memory of the process is refused. The sum also goes to the [RequestMeter], which may
+/// refuse the whole request.
 ///
 /// Threads: one.
 public final class ReplySize {
 
-  /// A part of the heap, which all commands under way share.
-  private static final long MOST_BYTES = Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 4);
+  private static final long MOST_BYTES = RequestBudget.REPLY_BYTES;
 
   /// What an element costs on the heap beside its bytes, about.
   private static final int ELEMENT_BYTES = 40;
@@ -85,6 +87,7 @@ public final class ReplySize {
     if (firstBytes == 0) {
       firstBytes = bytes;
     }
+ RequestMeter.reply(bytes - firstBytes);
   }
 
   /// Counts an element, or that there is none.

@@ -1,5 +1,6 @@
 package io.trivet.server.node;
 
+import io.trivet.storage.memory.RequestBudget;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.trivet.raft.SlotRange;
@@ -107,7 +108,7 @@ public final class NodeFixture implements AutoCloseable {
   private final ClientRegistry clients;
   private final WorkerPool workers;
   private final ExecutionServices shared;
-  private final CrossShardHome home = new CrossShardHome(new DraftMemory(1 << 30));
+  private final RequestBudget requestBudget = new RequestBudget(RequestBudget.NODE_BYTES); private final CrossShardHome home = new CrossShardHome(new DraftMemory(1 << 30));
   private final Dispatcher dispatcher;
   private final ServerAccess access;
   private final KeyListeners keyListeners;
@@ -236,8 +237,7 @@ public final class NodeFixture implements AutoCloseable {
         workers,
         new ColdLoadQueue(disk),
         new LogRoom(log::hasRoom, () -> isDiskShort, bytes -> spareDisk.addAndGet(-bytes) >= 0),
-        memoryRoom(),
-        pause,
+        memoryRoom(), requestBudget, pause,
         recorder,
         log::appendedSequence,
         () -> mayWrite,
@@ -420,7 +420,10 @@ public final class NodeFixture implements AutoCloseable {
     }
   }
 
-  /// The reservations of its keyspace.
+  /// The memory for its requests.
+public RequestBudget requestBudget() { return requestBudget; }
+
+/// The reservations of its keyspace.
   public Reservations reservations() {
     return keyspace.reservations();
   }

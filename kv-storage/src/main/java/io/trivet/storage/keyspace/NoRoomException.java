@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.memory.RequestBudget;
 /// Memory has no room for what a command would make of what is there already: a copy, or a string
 /// that grows by more than the request brings. Or the disk has none for a copy.
 ///
@@ -12,7 +13,7 @@ public final class NoRoomException extends RuntimeException {
   /// What has no room.
   private enum Scope {
     COMMAND,
-    TRANSACTION,
+    TRANSACTION, REQUEST, NODE,
     COLLECTION,
     DISK
   }
@@ -37,7 +38,11 @@ public final class NoRoomException extends RuntimeException {
     return new NoRoomException(bytes, true, Scope.TRANSACTION);
   }
 
-  /// For what is added to a full collection (`CollectionGrowth`).
+  /// For a request to which the [RequestBudget] does not grant so many bytes.
+ public static NoRoomException ofBudget(RequestBudget.Verdict verdict, long bytes) {
+  return new NoRoomException(bytes, true, verdict == RequestBudget.Verdict.TOO_LARGE ? Scope.REQUEST : Scope.NODE); }
+
+/// For what is added to a full collection (`CollectionGrowth`).
   public static NoRoomException ofFullCollection(long bytes) {
     return new NoRoomException(bytes, true, Scope.COLLECTION);
   }
@@ -49,8 +54,13 @@ public final class NoRoomException extends RuntimeException {
 
   /// Whether eviction can make the room; otherwise the command must not wait.
   public boolean isWorthWaiting() {
-    return !isCollectionFull() && !isDiskShort();
-  }
+    return scope == Scope.COMMAND || scope == Scope.TRANSACTION; }
+
+/// Whether the request alone exceeds the [RequestBudget].
+public boolean isRequestTooLarge() { return scope == Scope.REQUEST; }
+
+/// Whether other requests hold the [RequestBudget].
+public boolean isBudgetContended() { return scope == Scope.NODE; }
 
   public boolean isDiskShort() {
     return scope == Scope.DISK;
@@ -62,7 +72,7 @@ public final class NoRoomException extends RuntimeException {
 
   /// Whether no further command of the transaction may follow, even if this one only reads.
   public boolean endsTransaction() {
-    return scope == Scope.TRANSACTION;
+    return scope == Scope.TRANSACTION || isRequestTooLarge() || isBudgetContended();
   }
 
   /// What the command needs.

@@ -1,12 +1,16 @@
 package io.trivet.storage.txn;
 
+import io.trivet.storage.memory.RequestBudget;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// All that one transaction holds of the heap until it ends, and the one rule that bounds it (I36):
-/// a quarter of the heap is spare, and for more there must be room among the large collections.
+/// All that one transaction holds of the heap until it ends (I36). That is charged to the node's
+/// [RequestBudget]. Beyond a quarter of the heap, there must also be room among the large
+/// collections; with that room, a transaction that runs alone may exceed the budget.
 ///
 /// It counts the request and its keys, an entry for each key that was met, the copies of packed
 /// collections, the undo with what was replaced, and by how much collections have grown. It looks
@@ -23,7 +27,11 @@ public final class HeldHeap {
   /// The packed collections of so many keys stay from one command to the next.
   private static final int FEW_KEYS = 64;
 
-  private final KeyspaceTxn txn;
+  /// The budget is charged in so many units, rounded down. Each thread thus has one unit that no
+/// other request can take away.
+private static final int BUDGET_UNITS = 128;
+
+private final KeyspaceTxn txn;
   private final Keyspace keyspace;
   private final EntrySet entries;
   private final FrameDraft frame;
@@ -35,6 +43,14 @@ public final class HeldHeap {
 
   private boolean hasSeveralCommands;
   private boolean servesOthers;
+
+private RequestBudget.@Nullable Account account;
+private long budgetBytes;
+private long unitBytes = Long.MAX_VALUE;
+private long chargedBytes;
+
+/// Of replies and scripts, which outlast the commits within a request.
+private long meteredBytes;
 
   /// Of what stays until the end, and no key has.
   private long keptBytes;
@@ -58,7 +74,29 @@ public final class HeldHeap {
     this.growth = new CollectionGrowth(txn);
   }
 
-  /// The limit on what the transaction adds to a single collection.
+  /// Charges this and all later transactions to a budget, always the same; returns their account.
+public RequestBudget.Account chargeTo(RequestBudget budget) {
+  if (account == null) { account = budget.newAccount(); }
+  budgetBytes = budget.limitBytes();
+  unitBytes = Math.max(1, budgetBytes / BUDGET_UNITS);
+  return account;
+}
+
+/// The request's replies and scripts take so many bytes in all, until [#endRequest].
+///
+/// @throws NoRoomException if there is no room for them
+public void holdMetered(long bytes) {
+  meteredBytes = bytes;
+  requireRoom(0);
+}
+
+/// The request has ended, and so has its last transaction.
+public void endRequest() {
+  meteredBytes = 0;
+  discharge();
+}
+
+/// The limit on what the transaction adds to a single collection.
   public CollectionGrowth growth() {
     return growth;
   }
@@ -145,6 +183,28 @@ public final class HeldHeap {
         throw NoRoomException.ofTransaction(beyond);
       }
     }
+ if (own + meteredBytes - chargedBytes >= unitBytes) { charge(own + meteredBytes); }
+}
+
+private void charge(long bytes) {
+  RequestBudget.Account own = Objects.requireNonNull(account);
+  long counted = Math.min(bytes, budgetBytes);
+  if (mayRefuse()) {
+    boolean fits = bytes == counted || keyspace.hasRoom(bytes - budgetBytes / 2, true);
+    RequestBudget.Verdict verdict = fits ? own.tryHold(counted) : RequestBudget.Verdict.TOO_LARGE;
+    if (verdict != RequestBudget.Verdict.GRANTED) { throw NoRoomException.ofBudget(verdict, bytes); }
+  } else {
+    own.hold(counted);
+  }
+  chargedBytes = bytes;
+}
+
+private void discharge() {
+  if (chargedBytes > meteredBytes) {
+    chargedBytes = meteredBytes;
+    Objects.requireNonNull(account).hold(Math.min(chargedBytes, budgetBytes));
+  }
+
   }
 
   private boolean mayRefuse() {
@@ -180,7 +240,7 @@ public final class HeldHeap {
     met.clear();
     hasSeveralCommands = false;
     servesOthers = false;
-    growth.forget();
+    growth.forget(); discharge();
     keptBytes = 0;
     packedBytes = 0;
     grownBytes = 0;
