@@ -18,7 +18,6 @@ import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.command.ServerHandler;
 import io.trivet.server.command.SessionHandler;
 import io.trivet.server.command.WholeKeyspaceHandler;
-import io.trivet.server.crossshard.branch.DraftMemory;
 import io.trivet.server.crossshard.branch.FrameCommits;
 import io.trivet.server.crossshard.branch.KeyspaceBranches;
 import io.trivet.server.crossshard.call.CrossShardCalls;
@@ -54,6 +53,7 @@ import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.Prefetcher;
+import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.OwnedTxn;
@@ -135,7 +135,7 @@ public final class Dispatcher implements AutoCloseable {
 
   /// The branches of transactions across shards for one epoch; this loop is the shard's thread.
   public ShardBranches branches(
-      ServerAccess server, KeyspaceBranches.Site site, DraftMemory memory) {
+      ServerAccess server, KeyspaceBranches.Site site, RequestBudget memory) {
     return new KeyspaceBranches(services, server, txn, site, memory);
   }
 

@@ -1,12 +1,10 @@
 package io.trivet.server.execute;
 
-import io.trivet.storage.memory.RequestMeter;
-import java.util.function.LongSupplier;
-import io.trivet.server.lua.Interpreter;
 import io.trivet.server.command.CallingScript;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Permissions;
+import io.trivet.server.lua.Interpreter;
 import io.trivet.server.lua.Outcome;
 import io.trivet.server.lua.ScriptHost;
 import io.trivet.server.reply.CommandError;
@@ -15,10 +13,12 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.script.RunningScript;
 import io.trivet.server.session.Session;
+import io.trivet.storage.memory.RequestMeter;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +46,7 @@ final class CommandHost implements ScriptHost, CallingScript {
   private Reply uncounted = Reply.NONE;
 
   private long wallUs = NOT_ASKED;
- private LongSupplier luaBytes = () -> 0;
+  private LongSupplier luaBytes = () -> 0;
 
   CommandHost(ScriptContext context, RunningScript running, ScriptRules rules) {
     this.context = context;
@@ -55,11 +55,15 @@ final class CommandHost implements ScriptHost, CallingScript {
   }
 
   /// Charges the growth of this interpreter to the request.
-void meter(Interpreter interpreter) { long before = interpreter.memoryBytes(); luaBytes = () -> interpreter.memoryBytes() - before; }
+  void meter(Interpreter interpreter) {
+    long before = interpreter.memoryBytes();
+    luaBytes = () -> interpreter.memoryBytes() - before;
+  }
 
-@Override
+  @Override
   public Reply execute(List<Bytes> command, int protocol) {
-    long nowNs = context.checkTime(); RequestMeter.lua(luaBytes.getAsLong());
+    long nowNs = context.checkTime();
+    RequestMeter.lua(luaBytes.getAsLong());
     Reply reply = execute(Request.of(command), nowNs);
     if (reply instanceof Reply.Failure) {
       context.countError(uncounted);
@@ -139,7 +143,8 @@ void meter(Interpreter interpreter) { long before = interpreter.memoryBytes(); l
 
   @Override
   public @Nullable String poll() {
-    context.checkTime(); RequestMeter.lua(luaBytes.getAsLong());
+    context.checkTime();
+    RequestMeter.lua(luaBytes.getAsLong());
     return running.isKilled() || context.isKilled() ? ErrorText.SCRIPT_KILLED.text() : null;
   }
 

@@ -52,7 +52,13 @@ public final class ErrorReplies {
 
   /// The error for a command that has no room.
   public static ErrorText reason(NoRoomException need) {
-    if (need.isRequestTooLarge()) { return ErrorText.OVER_REQUEST_BUDGET; } if (need.isBudgetContended()) { return ErrorText.REQUEST_BUDGET_CONTENDED; } if (need.isDiskShort()) {
+    if (need.isRequestTooLarge()) {
+      return ErrorText.OVER_REQUEST_BUDGET;
+    }
+    if (need.isBudgetContended()) {
+      return ErrorText.REQUEST_BUDGET_CONTENDED;
+    }
+    if (need.isDiskShort()) {
       return ErrorText.NO_DISK_SPACE_FOR_COPY;
     }
     return need.isCollectionFull() ? ErrorText.COLLECTION_FULL : ErrorText.OUT_OF_MEMORY;

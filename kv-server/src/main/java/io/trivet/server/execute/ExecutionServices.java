@@ -1,9 +1,9 @@
 package io.trivet.server.execute;
 
-import io.trivet.storage.memory.RequestBudget;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.session.BlockedCalls;
 import io.trivet.server.session.ClientPause;
+import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.time.Clock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -15,7 +15,8 @@ public record ExecutionServices(
     WorkerPool workers,
     ColdLoader coldLoader,
     LogRoom logRoom,
-    MemoryRoom memoryRoom, RequestBudget requestBudget,
+    MemoryRoom memoryRoom,
+    RequestBudget requestBudget,
     ClientPause clientPause,
     CommandObserver observer,
     LongSupplier appendedSequence,

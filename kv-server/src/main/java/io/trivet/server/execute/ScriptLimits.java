@@ -1,12 +1,12 @@
 package io.trivet.server.execute;
 
-import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ServingState;
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.OwnedTxn;
 import java.util.concurrent.TimeUnit;
@@ -26,9 +26,7 @@ public final class ScriptLimits {
   private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
   /// What an argument of a write takes in the frame besides its bytes, about.
- private static final int WORD_BYTES = 16;
-
-  public static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 4;
+  private static final int WORD_BYTES = 16;
 
   private final ExecutionServices services;
   private final Session session;
@@ -36,7 +34,8 @@ public final class ScriptLimits {
   private final boolean isBrief;
   private long startedNs;
   private long looks;
-  private int keyCount; private long lastReadBytes;
+  private int keyCount;
+  private long lastReadBytes;
 
   public ScriptLimits(ExecutionServices services, Session session, OwnedTxn txn, boolean isBrief) {
     this.services = services;
@@ -83,14 +82,15 @@ public final class ScriptLimits {
   }
 
   /// Charges a command that is about to be executed. Until the commit, the transaction keeps the
-/// arguments of a write, and the name of each key that it has not seen before.
-///
-/// @throws NoRoomException if it is one too many (I36)
-void count(CommandSpec spec, Request request) {
-  long bytes = txn.keyCount() > keyCount ? lastReadBytes : 0;
-  keyCount = txn.keyCount();
-  boolean writes = spec.has(CommandFlag.WRITE) || spec.has(CommandFlag.MAY_REPLICATE);
-  lastReadBytes = writes ? 0 : request.wordBytes();
-  txn.heap().hold(bytes + (writes ? request.wordBytes() + (long) WORD_BYTES * request.count() : 0));
+  /// arguments of a write, and the name of each key that it has not seen before.
+  ///
+  /// @throws NoRoomException if it is one too many (I36)
+  void count(CommandSpec spec, Request request) {
+    long bytes = txn.keyCount() > keyCount ? lastReadBytes : 0;
+    keyCount = txn.keyCount();
+    boolean writes = spec.has(CommandFlag.WRITE) || spec.has(CommandFlag.MAY_REPLICATE);
+    lastReadBytes = writes ? 0 : request.wordBytes();
+    txn.heap()
+        .hold(bytes + (writes ? request.wordBytes() + (long) WORD_BYTES * request.count() : 0));
   }
 }

@@ -3,7 +3,6 @@ package io.trivet.server.execute;
 import io.trivet.server.command.Call;
 import io.trivet.server.lua.Interpreter;
 import io.trivet.server.lua.Outcome;
-import io.trivet.server.lua.ScriptHost;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.script.Interpreters;
@@ -49,7 +48,8 @@ public final class ScriptRun {
     Script script = running.script();
     Interpreters interpreters = context.session().server().scripts().interpreters();
     Interpreter interpreter = interpreters.borrow();
-    host.meter(interpreter); context.show(running);
+    host.meter(interpreter);
+    context.show(running);
     try {
       return running.isFunction()
           ? interpreter.call(script.chunk(), script.name(), keys, arguments, host)

@@ -1,12 +1,12 @@
 package io.trivet.server.execute;
 
-import io.trivet.storage.memory.RequestBudget;
-import io.trivet.storage.memory.RequestMeter;
-import java.util.function.LongConsumer;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Session;
+import io.trivet.storage.memory.RequestBudget;
+import io.trivet.storage.memory.RequestMeter;
 import io.trivet.storage.txn.OwnedTxn;
 import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,14 +21,22 @@ import org.jspecify.annotations.Nullable;
 public final class TxnRunner {
   private final ExecutionServices services;
   private final OwnedTxn txn;
-  private final RequestBudget.Account account; private final LongConsumer metered; private RequestMeter meter = RequestMeter.current(); private int changedBytes;
+  private final RequestBudget.Account account;
+  private final LongConsumer metered;
+  private RequestMeter meter = RequestMeter.current();
+  private int changedBytes;
 
   public TxnRunner(ExecutionServices services, OwnedTxn txn) {
     this.services = services;
-    this.txn = txn; this.account = txn.heap().chargeTo(services.requestBudget()); this.metered = txn.heap()::holdMetered; }
+    this.txn = txn;
+    this.account = txn.heap().chargeTo(services.requestBudget());
+    this.metered = txn.heap()::holdMetered;
+  }
 
-/// What its transactions are charged to.
-public RequestBudget.Account account() { return account; }
+  /// What its transactions are charged to.
+  public RequestBudget.Account account() {
+    return account;
+  }
 
   public OwnedTxn txn() {
     return txn;
@@ -51,13 +59,15 @@ public RequestBudget.Account account() { return account; }
 
   /// Runs work that serves no blocked clients.
   public <R extends @Nullable Object> R run(Supplier<R> work) {
-    beginRequest(); try {
+    beginRequest();
+    try {
       return work.get();
     } catch (RuntimeException | Error e) {
       txn.breakOff(e);
       throw e;
     } finally {
-      release(); endRequest();
+      release();
+      endRequest();
     }
   }
 
@@ -71,7 +81,8 @@ public RequestBudget.Account account() { return account; }
   /// The same with arguments, which spare a plain command the allocation of a lambda.
   public <A, B, R extends @Nullable Object> R runAndServe(
       BlockedClients blocked, BiFunction<A, B, R> work, A first, B second) {
-    beginRequest(); try {
+    beginRequest();
+    try {
       R result = work.apply(first, second);
       blocked.serve(txn);
       changedBytes = txn.changedBytes();
@@ -80,13 +91,21 @@ public RequestBudget.Account account() { return account; }
       txn.breakOff(e);
       throw e;
     } finally {
-      long sequence = release(); endRequest(); blocked.answer(sequence);
+      long sequence = release();
+      endRequest();
+      blocked.answer(sequence);
     }
   }
 
- private void beginRequest() { meter = meter.orCurrent(); meter.begin(metered); }
+  private void beginRequest() {
+    meter = meter.orCurrent();
+    meter.begin(metered);
+  }
 
- private void endRequest() { meter.end(); txn.heap().endRequest(); }
+  private void endRequest() {
+    meter.end();
+    txn.heap().endRequest();
+  }
 
   /// Locks a slot and runs a native handler. It has a call site of its own, so that the compiler
   /// can inline GET and SET.

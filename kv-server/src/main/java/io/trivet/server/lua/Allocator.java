@@ -2,6 +2,7 @@ package io.trivet.server.lua;
 
 import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.memory.RequestMeter;
+
 /// The memory of one Lua state, counted and limited. Garbage counts until it is collected.
 ///
 /// Lua answers a refusal with a `longjmp`, so it is refused only while Lua is in control, inside a
@@ -11,6 +12,7 @@ import io.trivet.storage.memory.RequestMeter;
 /// not Lua's where `LD_PRELOAD` brings another.
 ///
 /// Threads: the interpreter's; [#lastSeenBytes] any.
+
 final class Allocator {
 
   /// With less, no string's length overflows an `int`, and no table gets to the size at which Lua
@@ -86,7 +88,8 @@ final class Allocator {
     heapBytes += bytes;
     if (heapBytes > heapLimitBytes) {
       throw exhausted();
-    } RequestMeter.reply(heapBytes);
+    }
+    RequestMeter.reply(heapBytes);
   }
 
   private LuaError exhausted() {

@@ -126,13 +126,14 @@ public final class MemberRun {
             data.workers(),
             data.coldLoader(),
             data.logRoom(),
-            data.memoryRoom(), node.shares().requestBudget(),
+            data.memoryRoom(),
+            node.shares().requests().budget(),
             services.pause(),
             services.recorder(),
             data::appendedSequence,
             services::mayWrite,
             node.clock());
-    CrossShardHome home = new CrossShardHome(node.shares().drafts());
+    CrossShardHome home = new CrossShardHome(node.shares().requests());
     this.listener =
         intercept(
             Listener.class,

@@ -46,7 +46,7 @@ record MemberTransactions(Node node, Listener listener, Services services, Store
         new KeyspaceBranches.Site(shard.shard(), shard.slots(), shard.loop(), this::endBatch);
     return listener
         .dispatcherOf(shard.loop())
-        .branches(services.access(), site, node.shares().drafts());
+        .branches(services.access(), site, node.shares().requests().budget());
   }
 
   private void endBatch() {

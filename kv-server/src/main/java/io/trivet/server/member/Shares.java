@@ -1,16 +1,16 @@
 package io.trivet.server.member;
 
-import io.trivet.storage.memory.RequestBudget;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.Option;
-import io.trivet.server.crossshard.branch.DraftMemory;
+import io.trivet.server.crossshard.protocol.RequestMemory;
 import io.trivet.server.net.DescriptorPool;
 import io.trivet.server.process.DescriptorLimit;
 import io.trivet.server.process.Machine;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.memory.ProcessMemory;
+import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.store.BlockCache;
 import java.io.IOException;
 import java.util.HashMap;
@@ -37,7 +37,7 @@ public final class Shares {
   private final AllCheckpoints checkpoints = new AllCheckpoints();
   private final DescriptorPool connections = new DescriptorPool();
   private final BlockCache cache = new BlockCache(LEAST_BYTES);
-  private final RequestBudget requestBudget = new RequestBudget(RequestBudget.NODE_BYTES); private final DraftMemory drafts = new DraftMemory(Machine.heapBytes() / 4);
+  private final RequestMemory requests = new RequestMemory(RequestBudget.NODE_BYTES);
   private volatile Share share;
 
   /// The share with which each running copy was opened.
@@ -84,11 +84,8 @@ public final class Shares {
   }
 
   /// The memory for the requests of all members.
-RequestBudget requestBudget() { return requestBudget; }
-
-/// The heap for the drafts of all shards.
-  DraftMemory drafts() {
-    return drafts;
+  RequestMemory requests() {
+    return requests;
   }
 
   /// The memory for keys and values: what one copy does not need, another may take.

@@ -75,12 +75,14 @@ public enum ErrorText {
           + " server changed its role or stopped; retry it on the primary"),
   CHANGE_TOO_LARGE(
       "ERR changes exceed what one command or transaction may make (1 GiB): nothing was changed"),
-  DRAFTS_TOO_LARGE(
-      "OOM too many large transactions across shards are in progress on a node:"
-          + " nothing was changed; try again, or use less data in one request"),
-  OVER_REQUEST_BUDGET("OOM the request needs more memory than a node has for requests: nothing was changed; split it," + " or give the nodes more memory"),
-REQUEST_BUDGET_CONTENDED("OOM too many large requests are in progress on a node: nothing was changed; try again, or" + " use less data in one request"),
-REPLY_TOO_LARGE(
+
+  OVER_REQUEST_BUDGET(
+      "OOM the request needs more memory than a node has for requests: nothing was changed; split it,"
+          + " or give the nodes more memory"),
+  REQUEST_BUDGET_CONTENDED(
+      "OOM too many large requests are in progress on a node: nothing was changed; try again, or"
+          + " use less data in one request"),
+  REPLY_TOO_LARGE(
       "ERR the answer would take more memory than the node has for answers: ask for less at a"
           + " time"),
   DISK_RESERVE(
@@ -477,7 +479,7 @@ REPLY_TOO_LARGE(
   SCRIPT_IN_THE_WAY(
       "ERR the script was rolled back: it ran too long for a standby, or while the"
           + " server changed its role or stopped"),
-  SCRIPT_TOO_LARGE("ERR the script was rolled back: its commands are too many for one transaction"),
+
   SCRIPT_KEYS_NEGATIVE("ERR Number of keys can't be negative"),
   SCRIPT_KEYS_TOO_MANY("ERR Number of keys can't be greater than number of args"),
   SCRIPT_UNKNOWN_COMMAND("ERR Unknown Redis command called from script"),

@@ -87,7 +87,7 @@ public final class ReplySize {
     if (firstBytes == 0) {
       firstBytes = bytes;
     }
- RequestMeter.reply(bytes - firstBytes);
+    RequestMeter.reply(bytes - firstBytes);
   }
 
   /// Counts an element, or that there is none.

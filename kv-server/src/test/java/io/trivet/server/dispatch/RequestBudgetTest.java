@@ -1,14 +1,13 @@
 package io.trivet.server.dispatch;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
-import io.trivet.server.node.NodeFixture;
-import io.trivet.server.node.NodeClient;
+
 import io.trivet.server.node.AllCommands;
+import io.trivet.server.node.NodeClient;
+import io.trivet.server.node.NodeFixture;
 import io.trivet.storage.memory.RequestBudget;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -54,11 +53,12 @@ final class RequestBudgetTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {
-    "redis.pcall('MGET', 'large', 'large', 'large', 'large')",
-    "local kept = string.rep('x', 4 * ARGV[1]) redis.pcall('PING')",
-    "local s = string.rep('x', ARGV[1] / 20) for i = 1, 60 do redis.pcall('SET', 'k', s, 'XX') end"
-  })
+  @ValueSource(
+      strings = {
+        "redis.pcall('MGET', 'large', 'large', 'large', 'large')",
+        "local kept = string.rep('x', 4 * ARGV[1]) redis.pcall('PING')",
+        "local s = string.rep('x', ARGV[1] / 20) for i = 1, 60 do redis.pcall('SET', 'k', s, 'XX') end"
+      })
   void aScriptIsRolledBackAndSucceedsOnceOthersHaveEnded(String body) {
     String script = "local n = redis.call('INCR', 'n') " + body + " return n";
     assertThat(client.ask("EVAL", script, "0", LARGE)).contains(CONTENDED);

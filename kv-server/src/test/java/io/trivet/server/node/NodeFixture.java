@@ -1,6 +1,5 @@
 package io.trivet.server.node;
 
-import io.trivet.storage.memory.RequestBudget;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.trivet.raft.SlotRange;
@@ -17,10 +16,10 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.ObservabilityOptions;
-import io.trivet.server.crossshard.branch.DraftMemory;
 import io.trivet.server.crossshard.branch.KeyspaceBranches;
 import io.trivet.server.crossshard.call.CrossShardHome;
 import io.trivet.server.crossshard.host.FrameRunner;
+import io.trivet.server.crossshard.protocol.RequestMemory;
 import io.trivet.server.crossshard.protocol.ShardBranches;
 import io.trivet.server.dispatch.CommandRecorder;
 import io.trivet.server.dispatch.Dispatcher;
@@ -67,6 +66,7 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.reservation.Reservations;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.OwnedTxn;
@@ -108,7 +108,8 @@ public final class NodeFixture implements AutoCloseable {
   private final ClientRegistry clients;
   private final WorkerPool workers;
   private final ExecutionServices shared;
-  private final RequestBudget requestBudget = new RequestBudget(RequestBudget.NODE_BYTES); private final CrossShardHome home = new CrossShardHome(new DraftMemory(1 << 30));
+  private final RequestBudget requestBudget = new RequestBudget(RequestBudget.NODE_BYTES);
+  private final CrossShardHome home = new CrossShardHome(new RequestMemory(requestBudget));
   private final Dispatcher dispatcher;
   private final ServerAccess access;
   private final KeyListeners keyListeners;
@@ -237,7 +238,9 @@ public final class NodeFixture implements AutoCloseable {
         workers,
         new ColdLoadQueue(disk),
         new LogRoom(log::hasRoom, () -> isDiskShort, bytes -> spareDisk.addAndGet(-bytes) >= 0),
-        memoryRoom(), requestBudget, pause,
+        memoryRoom(),
+        requestBudget,
+        pause,
         recorder,
         log::appendedSequence,
         () -> mayWrite,
@@ -421,15 +424,17 @@ public final class NodeFixture implements AutoCloseable {
   }
 
   /// The memory for its requests.
-public RequestBudget requestBudget() { return requestBudget; }
+  public RequestBudget requestBudget() {
+    return requestBudget;
+  }
 
-/// The reservations of its keyspace.
+  /// The reservations of its keyspace.
   public Reservations reservations() {
     return keyspace.reservations();
   }
 
   /// The branches of transactions across shards, for a shard with these slots.
-  public ShardBranches branches(int shard, SlotRange slots, DraftMemory memory) {
+  public ShardBranches branches(int shard, SlotRange slots, RequestBudget memory) {
     return dispatcher.branches(
         access, new KeyspaceBranches.Site(shard, slots, loop, this::writeLog), memory);
   }

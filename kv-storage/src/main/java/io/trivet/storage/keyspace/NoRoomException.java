@@ -1,11 +1,13 @@
 package io.trivet.storage.keyspace;
 
 import io.trivet.storage.memory.RequestBudget;
+
 /// Memory has no room for what a command would make of what is there already: a copy, or a string
 /// that grows by more than the request brings. Or the disk has none for a copy.
 ///
 /// Thrown before the command has changed anything, or where an undo takes that back. Its owner
 /// waits for room and executes it anew, or refuses it.
+
 public final class NoRoomException extends RuntimeException {
 
   private static final long serialVersionUID = 1;
@@ -13,7 +15,9 @@ public final class NoRoomException extends RuntimeException {
   /// What has no room.
   private enum Scope {
     COMMAND,
-    TRANSACTION, REQUEST, NODE,
+    TRANSACTION,
+    REQUEST,
+    NODE,
     COLLECTION,
     DISK
   }
@@ -39,10 +43,12 @@ public final class NoRoomException extends RuntimeException {
   }
 
   /// For a request to which the [RequestBudget] does not grant so many bytes.
- public static NoRoomException ofBudget(RequestBudget.Verdict verdict, long bytes) {
-  return new NoRoomException(bytes, true, verdict == RequestBudget.Verdict.TOO_LARGE ? Scope.REQUEST : Scope.NODE); }
+  public static NoRoomException ofBudget(RequestBudget.Verdict verdict, long bytes) {
+    return new NoRoomException(
+        bytes, true, verdict == RequestBudget.Verdict.TOO_LARGE ? Scope.REQUEST : Scope.NODE);
+  }
 
-/// For what is added to a full collection (`CollectionGrowth`).
+  /// For what is added to a full collection (`CollectionGrowth`).
   public static NoRoomException ofFullCollection(long bytes) {
     return new NoRoomException(bytes, true, Scope.COLLECTION);
   }
@@ -54,13 +60,18 @@ public final class NoRoomException extends RuntimeException {
 
   /// Whether eviction can make the room; otherwise the command must not wait.
   public boolean isWorthWaiting() {
-    return scope == Scope.COMMAND || scope == Scope.TRANSACTION; }
+    return scope == Scope.COMMAND || scope == Scope.TRANSACTION;
+  }
 
-/// Whether the request alone exceeds the [RequestBudget].
-public boolean isRequestTooLarge() { return scope == Scope.REQUEST; }
+  /// Whether the request alone exceeds the [RequestBudget].
+  public boolean isRequestTooLarge() {
+    return scope == Scope.REQUEST;
+  }
 
-/// Whether other requests hold the [RequestBudget].
-public boolean isBudgetContended() { return scope == Scope.NODE; }
+  /// Whether other requests hold the [RequestBudget].
+  public boolean isBudgetContended() {
+    return scope == Scope.NODE;
+  }
 
   public boolean isDiskShort() {
     return scope == Scope.DISK;

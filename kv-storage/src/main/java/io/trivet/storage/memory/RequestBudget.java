@@ -1,7 +1,7 @@
 package io.trivet.storage.memory;
 
-import java.util.Set;
 import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The memory that the requests of a node may hold, each alone and all together (I36, ADR 0105).
@@ -35,12 +35,18 @@ public final class RequestBudget {
   private final Set<Account> counted = new HashSet<>();
   private long usedBytes;
 
-  public RequestBudget(long limitBytes) { this.limitBytes = limitBytes; }
+  public RequestBudget(long limitBytes) {
+    this.limitBytes = limitBytes;
+  }
 
-  public long limitBytes() { return limitBytes; }
+  public long limitBytes() {
+    return limitBytes;
+  }
 
   /// What all accounts and messages hold.
-  public synchronized long usedBytes() { return usedBytes; }
+  public synchronized long usedBytes() {
+    return usedBytes;
+  }
 
   /// Counts a message that is between two accounts, or stops that if the bytes are negative.
   ///
@@ -51,7 +57,9 @@ public final class RequestBudget {
   }
 
   /// An account that holds nothing yet.
-  public Account newAccount() { return new Account(); }
+  public Account newAccount() {
+    return new Account();
+  }
 
   /// What one part of a request holds.
   public final class Account {
@@ -61,7 +69,9 @@ public final class RequestBudget {
     private Account() {}
 
     /// Accounts with equal values belong to one request; null if this is its only one.
-    public void belongTo(@Nullable Object id) { request = id; }
+    public void belongTo(@Nullable Object id) {
+      request = id;
+    }
 
     /// Holds so many bytes in all from now on, if that is granted. A decrease always is.
     public Verdict tryHold(long bytes) {
@@ -80,8 +90,10 @@ public final class RequestBudget {
 
     private long heldByOtherParts() {
       Object id = request;
-      return counted.stream().filter(other -> other != this && id != null && id.equals(other.request))
-          .mapToLong(other -> other.heldBytes).sum();
+      return counted.stream()
+          .filter(other -> other != this && id != null && id.equals(other.request))
+          .mapToLong(other -> other.heldBytes)
+          .sum();
     }
 
     /// The same even beyond the limit, for work that can no longer be refused. 0 releases all.

@@ -1,7 +1,7 @@
 package io.trivet.storage.memory;
 
-import org.jspecify.annotations.Nullable;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Reports the replies and the Lua memory of the request that the current thread runs. Both grow
 /// deep inside code that knows neither the request nor its [RequestBudget].
@@ -10,7 +10,8 @@ import java.util.function.LongConsumer;
 ///
 /// Threads: each has its own.
 public final class RequestMeter {
-  private static final ThreadLocal<RequestMeter> CURRENT = ThreadLocal.withInitial(RequestMeter::new);
+  private static final ThreadLocal<RequestMeter> CURRENT =
+      ThreadLocal.withInitial(RequestMeter::new);
 
   private final Thread thread = Thread.currentThread();
   private @Nullable LongConsumer listener;
@@ -20,10 +21,14 @@ public final class RequestMeter {
   private RequestMeter() {}
 
   /// The meter of this thread.
-  public static RequestMeter current() { return CURRENT.get(); }
+  public static RequestMeter current() {
+    return CURRENT.get();
+  }
 
   /// [#current], without a lookup if that is this one.
-  public RequestMeter orCurrent() { return Thread.currentThread().equals(thread) ? this : current(); }
+  public RequestMeter orCurrent() {
+    return Thread.currentThread().equals(thread) ? this : current();
+  }
 
   /// A request begins.
   ///
@@ -35,7 +40,9 @@ public final class RequestMeter {
   }
 
   /// The request has ended.
-  public void end() { listener = null; }
+  public void end() {
+    listener = null;
+  }
 
   /// A reply, or a value that a script converts, has reached this size.
   public static void reply(long bytes) {
@@ -45,8 +52,8 @@ public final class RequestMeter {
     }
   }
 
-  /// A script's interpreter has grown by this much. It counts half, because the rest may be garbage,
-  /// and never so much that a script could not use its `script-max-memory`.
+  /// A script's interpreter has grown by this much. It counts half, because the rest may be
+  /// garbage, and never so much that a script could not use its `script-max-memory`.
   public static void lua(long bytes) {
     if (bytes > RequestBudget.SMALL_BYTES) {
       RequestMeter meter = current();

@@ -15,6 +15,7 @@ public final class Claims {
 
   private @Nullable LockMode shard;
   private int exclusiveKeys;
+  private long keyBytes;
 
   /// A claim on all keys of all databases, and on the function libraries.
   public static Claims ofShard(LockMode mode) {
@@ -30,11 +31,13 @@ public final class Claims {
 
   /// Adds a key, or raises its mode; returns this.
   public Claims add(DatabaseKey key, LockMode mode) {
+    int before = keys.size();
     if (mode == LockMode.SHARED) {
       keys.putIfAbsent(key, mode);
     } else if (keys.put(key, mode) != mode) {
       exclusiveKeys++;
     }
+    keyBytes += keys.size() == before ? 0 : key.key().length();
     return this;
   }
 
@@ -52,6 +55,11 @@ public final class Claims {
   /// The keys that are claimed by name.
   public Map<DatabaseKey, LockMode> keys() {
     return Collections.unmodifiableMap(keys);
+  }
+
+  /// The length of all key names, plus an overhead for each.
+  public long bytes(int overheadBytes) {
+    return keyBytes + (long) overheadBytes * keys.size();
   }
 
   /// How the whole shard is claimed; null if it is not.

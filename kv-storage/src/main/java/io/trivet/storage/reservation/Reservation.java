@@ -40,6 +40,13 @@ public final class Reservation {
     }
   }
 
+  /// See [Claims#bytes].
+  public long claimBytes(int overheadBytes) {
+    synchronized (table) {
+      return claims.bytes(overheadBytes);
+    }
+  }
+
   /// A copy of all that it claims, with its extensions.
   public Claims claims() {
     synchronized (table) {

@@ -60,6 +60,7 @@ final class EntryChanges {
     if (!txn.isReplay()) {
       int length = entry.isLive() ? entry.valueLength() : 0;
       txn.keyspace().requireRoom(txn.isApplyingDraft ? 0 : (long) end - length, false);
+      txn.heap().pad(txn.isApplyingDraft ? 0 : Math.max(0, offset - length));
       txn.effects().putRange(entry, offset, value);
       keepRange(entry, offset, end);
     }

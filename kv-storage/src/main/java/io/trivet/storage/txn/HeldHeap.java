@@ -1,12 +1,12 @@
 package io.trivet.storage.txn;
 
-import io.trivet.storage.memory.RequestBudget;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.memory.RequestBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// All that one transaction holds of the heap until it ends (I36). That is charged to the node's
 /// [RequestBudget]. Beyond a quarter of the heap, there must also be room among the large
@@ -28,10 +28,10 @@ public final class HeldHeap {
   private static final int FEW_KEYS = 64;
 
   /// The budget is charged in so many units, rounded down. Each thread thus has one unit that no
-/// other request can take away.
-private static final int BUDGET_UNITS = 128;
+  /// other request can take away.
+  private static final int BUDGET_UNITS = 128;
 
-private final KeyspaceTxn txn;
+  private final KeyspaceTxn txn;
   private final Keyspace keyspace;
   private final EntrySet entries;
   private final FrameDraft frame;
@@ -44,13 +44,13 @@ private final KeyspaceTxn txn;
   private boolean hasSeveralCommands;
   private boolean servesOthers;
 
-private RequestBudget.@Nullable Account account;
-private long budgetBytes;
-private long unitBytes = Long.MAX_VALUE;
-private long chargedBytes;
+  private RequestBudget.@Nullable Account account;
+  private long budgetBytes;
+  private long unitBytes = Long.MAX_VALUE;
+  private long chargedBytes;
 
-/// Of replies and scripts, which outlast the commits within a request.
-private long meteredBytes;
+  /// Of replies and scripts, which outlast the commits within a request.
+  private long meteredBytes;
 
   /// Of what stays until the end, and no key has.
   private long keptBytes;
@@ -64,6 +64,8 @@ private long meteredBytes;
   /// The same of their pages, which the keyspace counts at once.
   private long grownPageBytes;
 
+  private long paddedBytes;
+
   /// @param entries those of the transaction
   HeldHeap(KeyspaceTxn txn, EntrySet entries, FrameDraft frame, EntryChanges changes) {
     this.txn = txn;
@@ -75,28 +77,30 @@ private long meteredBytes;
   }
 
   /// Charges this and all later transactions to a budget, always the same; returns their account.
-public RequestBudget.Account chargeTo(RequestBudget budget) {
-  if (account == null) { account = budget.newAccount(); }
-  budgetBytes = budget.limitBytes();
-  unitBytes = Math.max(1, budgetBytes / BUDGET_UNITS);
-  return account;
-}
+  public RequestBudget.Account chargeTo(RequestBudget budget) {
+    if (account == null) {
+      account = budget.newAccount();
+    }
+    budgetBytes = budget.limitBytes();
+    unitBytes = Math.max(1, budgetBytes / BUDGET_UNITS);
+    return account;
+  }
 
-/// The request's replies and scripts take so many bytes in all, until [#endRequest].
-///
-/// @throws NoRoomException if there is no room for them
-public void holdMetered(long bytes) {
-  meteredBytes = bytes;
-  requireRoom(0);
-}
+  /// The request's replies and scripts take so many bytes in all, until [#endRequest].
+  ///
+  /// @throws NoRoomException if there is no room for them
+  public void holdMetered(long bytes) {
+    meteredBytes = bytes;
+    requireRoom(0);
+  }
 
-/// The request has ended, and so has its last transaction.
-public void endRequest() {
-  meteredBytes = 0;
-  discharge();
-}
+  /// The request has ended, and so has its last transaction.
+  public void endRequest() {
+    meteredBytes = 0;
+    discharge();
+  }
 
-/// The limit on what the transaction adds to a single collection.
+  /// The limit on what the transaction adds to a single collection.
   public CollectionGrowth growth() {
     return growth;
   }
@@ -166,6 +170,16 @@ public void endRequest() {
     keyspace.addHeapBytes(txn.isLasting() ? Math.max(0, grownBytes) - counted : bytes);
   }
 
+  /// A string has been padded with so many zeros.
+  void pad(long bytes) {
+    paddedBytes += bytes;
+  }
+
+  /// By how much strings have grown beyond what the effects contain, as through SETBIT.
+  public long paddedBytes() {
+    return paddedBytes;
+  }
+
   /// The pages of a collection have grown, or shrunk.
   void growPages(long bytes) {
     grownPageBytes += bytes;
@@ -183,28 +197,31 @@ public void endRequest() {
         throw NoRoomException.ofTransaction(beyond);
       }
     }
- if (own + meteredBytes - chargedBytes >= unitBytes) { charge(own + meteredBytes); }
-}
-
-private void charge(long bytes) {
-  RequestBudget.Account own = Objects.requireNonNull(account);
-  long counted = Math.min(bytes, budgetBytes);
-  if (mayRefuse()) {
-    boolean fits = bytes == counted || keyspace.hasRoom(bytes - budgetBytes / 2, true);
-    RequestBudget.Verdict verdict = fits ? own.tryHold(counted) : RequestBudget.Verdict.TOO_LARGE;
-    if (verdict != RequestBudget.Verdict.GRANTED) { throw NoRoomException.ofBudget(verdict, bytes); }
-  } else {
-    own.hold(counted);
-  }
-  chargedBytes = bytes;
-}
-
-private void discharge() {
-  if (chargedBytes > meteredBytes) {
-    chargedBytes = meteredBytes;
-    Objects.requireNonNull(account).hold(Math.min(chargedBytes, budgetBytes));
+    if (own + meteredBytes - chargedBytes >= unitBytes) {
+      charge(own + meteredBytes);
+    }
   }
 
+  private void charge(long bytes) {
+    RequestBudget.Account own = Objects.requireNonNull(account);
+    long counted = Math.min(bytes, budgetBytes);
+    if (mayRefuse()) {
+      boolean fits = bytes == counted || keyspace.hasRoom(bytes - budgetBytes / 2, true);
+      RequestBudget.Verdict verdict = fits ? own.tryHold(counted) : RequestBudget.Verdict.TOO_LARGE;
+      if (verdict != RequestBudget.Verdict.GRANTED) {
+        throw NoRoomException.ofBudget(verdict, bytes);
+      }
+    } else {
+      own.hold(counted);
+    }
+    chargedBytes = bytes;
+  }
+
+  private void discharge() {
+    if (chargedBytes > meteredBytes) {
+      chargedBytes = meteredBytes;
+      Objects.requireNonNull(account).hold(Math.min(chargedBytes, budgetBytes));
+    }
   }
 
   private boolean mayRefuse() {
@@ -240,10 +257,12 @@ private void discharge() {
     met.clear();
     hasSeveralCommands = false;
     servesOthers = false;
-    growth.forget(); discharge();
+    growth.forget();
+    discharge();
     keptBytes = 0;
     packedBytes = 0;
     grownBytes = 0;
     grownPageBytes = 0;
+    paddedBytes = 0;
   }
 }

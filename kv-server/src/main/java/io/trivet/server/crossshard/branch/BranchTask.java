@@ -1,5 +1,6 @@
 package io.trivet.server.crossshard.branch;
 
+import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.Outcome;
 import io.trivet.server.crossshard.protocol.Refusal;
 import io.trivet.server.execute.Abort;
@@ -20,6 +21,7 @@ import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the shard's; `runAll` also on a worker, while the shard's only calls [#cancel].
 final class BranchTask {
+  /// After a longer wait, the times that the attempt has read on any shard are too old.
+  private static final long STALE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// A sequence of transactions. One that throws has had no effect, and is repeated.
   interface Work {
@@ -50,12 +54,14 @@ final class BranchTask {
 
   private final KeyspaceBranches branches;
   private final Work work;
-  private final long nowMs;
+  private final AttemptId attempt;
+  private final BranchClock clock;
   private final LongConsumer done;
   private final Consumer<Refusal> refused;
   private final ColdReads reads;
   private final LongRun turn;
   private long seed;
+  private long longRunWaitNs;
   private long observedSequence;
   private RetryPolicy policy = RetryPolicy.INITIAL;
   private boolean isLasting;
@@ -67,12 +73,14 @@ final class BranchTask {
   BranchTask(
       KeyspaceBranches branches,
       Work work,
-      long nowMs,
+      AttemptId attempt,
+      BranchClock clock,
       LongConsumer done,
       Consumer<Refusal> refused) {
     this.branches = branches;
     this.work = work;
-    this.nowMs = nowMs;
+    this.attempt = attempt;
+    this.clock = clock;
     this.done = done;
     this.refused = refused;
     this.reads = new ColdReads(branches.residence);
@@ -119,9 +127,10 @@ final class BranchTask {
 
   /// Runs transactions while this thread may; returns what ended one early, or null.
   private @Nullable RuntimeException runAll(TxnRunner runner, Scratch scratch, boolean isWorker) {
+    runner.account().belongTo(attempt);
     try {
       while (!work.isDone() && afterCancel == null && (isWorker || !work.needsWorker())) {
-        work.begin(runner, nowMs);
+        work.begin(runner, clock.nowMs());
         runner.txn().random().seed(seed); // a repetition draws the same, or it would miss anew
         runner.run(() -> runOne(runner, scratch));
         observedSequence = Math.max(observedSequence, runner.txn().observedSequence());
@@ -131,6 +140,8 @@ final class BranchTask {
       return null;
     } catch (RuntimeException e) {
       return e;
+    } finally {
+      runner.account().belongTo(null);
     }
   }
 
@@ -152,9 +163,10 @@ final class BranchTask {
   private void ended(@Nullable RuntimeException failure) {
     if (failure == null) {
       start();
-    } else if (failure instanceof FrameTooLargeException) {
+    } else if (failure instanceof FrameTooLargeException
+        || (failure instanceof NoRoomException need && need.isRequestTooLarge())) {
       refuse(new Outcome.TooLarge());
-    } else if (failure instanceof DraftMemory.ExceededException) {
+    } else if (failure instanceof NoRoomException need && need.isBudgetContended()) {
       refuse(new Outcome.HeapShort());
     } else {
       aborted(Abort.of(failure, "step"));
@@ -212,9 +224,20 @@ final class BranchTask {
   private void awaitLongRun() {
     CommandError busy = turn.busy();
     if (busy == null) {
-      turn.await(branches.site.loop(), () -> waited(null));
+      long sinceNs = branches.services.clock().monotonicNs();
+      turn.await(branches.site.loop(), () -> branches.onLoop(() -> longRunAwaited(sinceNs)));
     } else {
       refuse(KeyspaceBranches.rejected(busy.reply()));
+    }
+  }
+
+  /// A conflict makes home start again with new times. That attempt queues, and is not restarted.
+  private void longRunAwaited(long sinceNs) {
+    longRunWaitNs += branches.services.clock().monotonicNs() - sinceNs;
+    if (afterCancel == null && longRunWaitNs >= STALE_NS && !clock.hasQueued()) {
+      refuse(new Refusal.Conflict());
+    } else {
+      start();
     }
   }
 

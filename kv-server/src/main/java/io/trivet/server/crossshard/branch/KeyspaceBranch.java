@@ -6,13 +6,13 @@ import io.trivet.server.crossshard.protocol.Claim;
 import io.trivet.server.crossshard.protocol.MalformedTransactionException;
 import io.trivet.server.crossshard.protocol.Outcome;
 import io.trivet.server.crossshard.protocol.Refusal;
-import io.trivet.server.crossshard.protocol.RequestMemory;
 import io.trivet.server.crossshard.protocol.Watch;
 import io.trivet.server.crossshard.step.StepCodec;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.thread.RootTask;
 import io.trivet.storage.draft.Draft;
 import io.trivet.storage.draft.DraftBatches;
+import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
@@ -43,15 +43,15 @@ final class KeyspaceBranch implements DraftBranch {
   private final KeyspaceBranches branches;
   private final AttemptId attempt;
   private final Draft draft;
+  private final BranchMemory memory;
+  private final BranchClock clock;
   private @Nullable Reservation reservation;
   private @Nullable BranchTask task;
   private @Nullable DraftBatches batches;
-  private boolean hasClock;
-  private long nowMs;
+
   private long readSequence;
   private int savepoint;
-  private long countedBytes;
-  private long largestMessageBytes;
+  private long paddedBytes;
   private long checkedDraftBytes;
   private long diskBytes;
   private boolean isReleased;
@@ -60,12 +60,14 @@ final class KeyspaceBranch implements DraftBranch {
     this.branches = branches;
     this.attempt = attempt;
     this.draft = draft;
+    this.memory = new BranchMemory(branches.budget, attempt, draft);
+    this.clock = new BranchClock(branches.services.clock());
   }
 
   /// Holds the claims of its record again, and what its steps have extended those by.
   void restore(List<Claim> claims) {
     reservation = branches.reservations.restore(toClaims(claims).addAll(draft.changedClaims()));
-    var _ = count(0);
+    memory.holdRestored(reservation.claimBytes(BranchMemory.CLAIM_BYTES));
     var _ = setDiskAside(draft.bytes());
   }
 
@@ -86,7 +88,18 @@ final class KeyspaceBranch implements DraftBranch {
       }
       writes |= claim.isExclusive();
     }
-    request(wanted, writes);
+    clock.reserving(mayWait, !watches.isEmpty());
+    if (fits(memory.holdClaims(wanted.claims.bytes(BranchMemory.CLAIM_BYTES)), refused)) {
+      request(wanted, writes);
+    }
+  }
+
+  private static boolean fits(RequestBudget.Verdict verdict, Consumer<Refusal> refused) {
+    Refusal refusal = BranchMemory.refusal(verdict);
+    if (refusal != null) {
+      refused.accept(refusal);
+    }
+    return refusal == null;
   }
 
   private static Claims toClaims(List<Claim> claims) {
@@ -144,6 +157,9 @@ final class KeyspaceBranch implements DraftBranch {
   /// Deletes the keys that are due, and checks the watches. A key that the draft changes must stay
   /// as the draft found it.
   private void check(Wanted wanted) {
+    if (!fits(memory.holdClaims(holder().claimBytes(BranchMemory.CLAIM_BYTES)), wanted.refused)) {
+      return;
+    }
     List<DatabaseKey> keys = new ArrayList<>(wanted.claims.keys().keySet());
     if (draft.hasEffects()) {
       keys.removeIf(draft::changes);
@@ -152,6 +168,9 @@ final class KeyspaceBranch implements DraftBranch {
     start(
         check,
         () -> {
+          if (!keys.isEmpty()) {
+            clock.granted();
+          }
           if (check.hasDeleted()) {
             branches.site.endBatch().run();
           }
@@ -177,19 +196,14 @@ final class KeyspaceBranch implements DraftBranch {
     }
     holder().release();
     reservation = null;
-    hasClock = false;
+
     wanted.claims.addAll(due);
     request(wanted, true);
   }
 
   @Override
   public void execute(Bytes commands, Consumer<Bytes> result, Consumer<Refusal> refused) {
-    if (commands.length() > branches.memory.attemptLimitBytes()) {
-      refused.accept(new Outcome.TooLarge());
-      return;
-    }
-    if (!count(commands.length())) {
-      refused.accept(new Outcome.HeapShort());
+    if (!fits(memory.holdStep(commands.length(), 0), refused)) {
       return;
     }
     StepCodec.Content content;
@@ -199,32 +213,32 @@ final class KeyspaceBranch implements DraftBranch {
       refused.accept(new Outcome.Rejected("ERR malformed step: " + e.getMessage()));
       return;
     }
+    if (!fits(memory.holdStep(commands.length(), content.operations().size()), refused)) {
+      return;
+    }
+    clock.executing();
     StepExecution step =
-        new StepExecution(
-            branches, draft, holder(), content, commands.length(), savepoint, this::count);
+        new StepExecution(branches, draft, holder(), content, commands.length(), savepoint, memory);
     start(
         step,
         () -> {
           savepoint = step.savepoint();
-          if (count(step.resultBytes())) {
-            awaitRoom(step, () -> result.accept(step.result()), refused);
-          } else {
-            refused.accept(new Outcome.HeapShort());
+          if (fits(memory.holdResults(step.resultBytes()), refused)) {
+            Runnable done = () -> result.accept(step.result());
+            awaitRoom(step, () -> awaitPadding(step, done, refused), refused);
           }
         },
         refused);
   }
 
   private void start(BranchTask.Work work, Runnable done, Consumer<Refusal> refused) {
-    if (!hasClock) {
-      hasClock = true;
-      nowMs = branches.services.clock().wallMs();
-    }
+
     task =
         new BranchTask(
             branches,
             work,
-            nowMs,
+            attempt,
+            clock,
             sequence -> {
               readSequence = Math.max(readSequence, sequence);
               done.run();
@@ -271,16 +285,27 @@ final class KeyspaceBranch implements DraftBranch {
     }
   }
 
-  /// Counts its draft or half of its largest message until the release, whichever is larger: a
-  /// message is not copied into records and frames. Returns false if that has grown beyond what the
-  /// node has left. Small branches always pass.
-  private boolean count(long messageBytes) {
-    largestMessageBytes = Math.max(largestMessageBytes, messageBytes);
-    long grownBytes = Math.max(draft.bytes(), largestMessageBytes / 2) - countedBytes;
-    countedBytes += grownBytes;
-    return branches.memory.add(grownBytes)
-        || grownBytes <= 0
-        || countedBytes <= RequestMemory.SMALL_BYTES;
+  /// A step is rolled back, so the next one finds free what SETBIT or SETRANGE will take. The
+  /// padding of all open branches must therefore fit together, even for a script that may exceed
+  /// `maxmemory`, as on one shard.
+  private void awaitPadding(StepExecution step, Runnable done, Consumer<Refusal> refused) {
+    paddedBytes += step.paddedBytes();
+    long allBytes = branches.addPadding(step.paddedBytes());
+    if (step.paddedBytes() == 0
+        || paddedBytes <= RequestBudget.SMALL_BYTES
+        || branches.services.memoryRoom().isFor(allBytes, false)) {
+      done.run();
+      return;
+    }
+    Consumer<Refusal> failed =
+        allBytes == paddedBytes ? refused : _ -> refused.accept(new Outcome.HeapShort());
+    branches
+        .services
+        .memoryRoom()
+        .await(
+            allBytes,
+            false,
+            failure -> branches.onLoop(() -> roomAwaited(failure == null, done, failed)));
   }
 
   /// Home's branch may have no claims, and then holds an empty reservation.
@@ -351,8 +376,9 @@ final class KeyspaceBranch implements DraftBranch {
   }
 
   private void free() {
-    var _ = branches.memory.add(-countedBytes);
-    countedBytes = 0;
+    memory.release();
+    var _ = branches.addPadding(-paddedBytes);
+    paddedBytes = 0;
     draft.close();
     var _ = setDiskAside(0);
     if (reservation != null) {

@@ -18,6 +18,7 @@ import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.draft.Draft;
+import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.reservation.Reservations;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
@@ -48,12 +49,13 @@ public final class KeyspaceBranches implements ShardBranches {
   final ExecutionServices services;
   final ServerAccess server;
   final Site site;
-  final DraftMemory memory;
+  final RequestBudget budget;
   final TxnRunner runner;
   final Scratch scratch = new Scratch();
   final Reservations reservations;
   final Residence residence;
   private long uncheckedBytes;
+  private long paddedBytes;
   private long avoidsLoopUntilNs;
 
   public KeyspaceBranches(
@@ -61,11 +63,11 @@ public final class KeyspaceBranches implements ShardBranches {
       ServerAccess server,
       OwnedTxn txn,
       Site site,
-      DraftMemory memory) {
+      RequestBudget budget) {
     this.services = services;
     this.server = server;
     this.site = site;
-    this.memory = memory;
+    this.budget = budget;
     this.runner = new TxnRunner(services, txn);
     this.reservations = txn.keyspace().reservations();
     this.residence = new Residence(txn.keyspace());
@@ -75,7 +77,7 @@ public final class KeyspaceBranches implements ShardBranches {
   @Override
   public LocalBranch open(AttemptId attempt) {
 
-    return new KeyspaceBranch(this, attempt, new Draft(memory.attemptLimitBytes()));
+    return new KeyspaceBranch(this, attempt, new Draft(BranchMemory.maxDraftBytes(budget)));
   }
 
   @Override
@@ -88,7 +90,7 @@ public final class KeyspaceBranches implements ShardBranches {
 
   @Override
   public boolean countWaiting(long bytes) {
-    return memory.addWaiting(bytes);
+    return budget.add(2 * bytes); // it may be encoded or decoded meanwhile
   }
 
   @Override
@@ -126,6 +128,12 @@ public final class KeyspaceBranches implements ShardBranches {
       uncheckedBytes = 0;
     }
     return uncheckedBytes < UNCHECKED_BYTES;
+  }
+
+  /// Counts the zeros with which a draft will pad strings; returns the total of all branches.
+  long addPadding(long bytes) {
+    paddedBytes += bytes;
+    return paddedBytes;
   }
 
   /// Why the shard takes no writes now, or null.

@@ -1,6 +1,5 @@
 package io.trivet.server.crossshard.branch;
 
-import io.trivet.server.crossshard.protocol.RequestMemory;
 import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.crossshard.step.KeyInfo;
 import io.trivet.server.crossshard.step.Operation;
@@ -16,7 +15,8 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.draft.Borrowing;
 import io.trivet.storage.draft.Draft;
-import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
@@ -26,7 +26,6 @@ import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongPredicate;
 
 /// Executes the operations of one step on a branch's draft (ADR 0094).
 ///
@@ -50,17 +49,17 @@ final class StepExecution implements BranchTask.Work {
   private final boolean avoidsLoop;
   private final StepCommands commands;
   private final Borrowing borrowing;
-  private final LongPredicate countsResults;
+  private final BranchMemory memory;
   private final List<Item> results = new ArrayList<>();
   private int savepoint;
   private int transactions;
   private long resultBytes;
+  private long paddedBytes;
   private boolean adoptsData;
 
   /// What the last operation has done with borrowed keys, until this shard has adopted its part.
   private Bytes unadopted = Bytes.EMPTY;
 
-  /// @param countsResults whether the node has room for results of this size in all
   StepExecution(
       KeyspaceBranches branches,
       Draft draft,
@@ -68,14 +67,14 @@ final class StepExecution implements BranchTask.Work {
       StepCodec.Content content,
       long commandBytes,
       int savepoint,
-      LongPredicate countsResults) {
-    this.countsResults = countsResults;
+      BranchMemory memory) {
+    this.memory = memory;
     this.draft = draft;
     this.holder = holder;
     this.caller = content.caller();
     this.operations = content.operations();
     this.commandBytes = commandBytes;
-    this.maxBytes = Math.toIntExact(branches.memory.attemptLimitBytes());
+    this.maxBytes = Math.toIntExact(BranchMemory.maxDraftBytes(branches.budget));
     this.savepoint = savepoint;
     this.avoidsLoop = branches.avoidsLoop();
     this.commands = new StepCommands(branches, holder, caller);
@@ -127,7 +126,10 @@ final class StepExecution implements BranchTask.Work {
   public void run(TxnRunner runner, Scratch scratch) {
     OwnedTxn txn = runner.txn();
     if (unadopted.isEmpty()) {
-      runNext(txn, scratch).forEach(this::add);
+      List<Item> items = runNext(txn, scratch);
+      paddedBytes += txn.heap().paddedBytes();
+      runner.account().hold(0); // the results now count for the branch
+      items.forEach(this::add);
     } else {
       adopt(txn, unadopted);
       unadopted = Bytes.EMPTY;
@@ -137,12 +139,11 @@ final class StepExecution implements BranchTask.Work {
 
   private void add(Item result) {
     resultBytes += ReplySize.bytes(result.reply()) + ReplySize.bytes(result.detail());
-    if (resultBytes > maxBytes) {
-      throw new FrameTooLargeException(resultBytes, maxBytes);
-    }
+
     // Counted here, because a worker can produce results faster than the event loop takes them.
-    if (resultBytes > RequestMemory.SMALL_BYTES && !countsResults.test(resultBytes)) {
-      throw new DraftMemory.ExceededException();
+    RequestBudget.Verdict verdict = memory.holdResults(resultBytes);
+    if (verdict != RequestBudget.Verdict.GRANTED) {
+      throw NoRoomException.ofBudget(verdict, resultBytes);
     }
     results.add(result);
   }
@@ -174,7 +175,8 @@ final class StepExecution implements BranchTask.Work {
           List.of(Item.of(inspect(txn, new DatabaseKey(database, key))));
       case Operation.Export(int database, Bytes key, boolean withContent) -> {
         DatabaseKey held = commands.requireHeld(new DatabaseKey(database, key));
-        Bytes copy = borrowing.export(txn, held, withContent, (int) (maxBytes - resultBytes));
+        Bytes copy =
+            borrowing.export(txn, held, withContent, (int) Math.max(0, maxBytes - resultBytes));
         yield List.of(new Item(Reply.NONE, Reply.bulk(copy)));
       }
       case Operation.RunBorrowing(Run run, List<Bytes> borrowed) ->
@@ -231,6 +233,11 @@ final class StepExecution implements BranchTask.Work {
   /// Whether the step goes on even if no memory can be freed for it.
   boolean allowsOom() {
     return caller.allowsOom();
+  }
+
+  /// See `HeldHeap.paddedBytes`.
+  long paddedBytes() {
+    return paddedBytes;
   }
 
   /// The mark for the branch's next step.

@@ -59,8 +59,7 @@ final class CrossShardCall {
   private final Runnable whenEnded;
   private final long startedNs;
   private final CrossShardScripts scripts;
-  private final RequestMemory.Lease arguments;
-  private final RequestMemory.Lease results;
+  private final RequestMemory.Lease memory;
 
   /// Null unless later requests share its transaction.
   private final @Nullable PipelineBatch batch;
@@ -79,7 +78,7 @@ final class CrossShardCall {
   private boolean hasEnded;
 
   /// @param request owns its arguments
-  /// @param arguments counts them; released when the request has ended
+  /// @param memory has admitted them; released when the request has ended
   CrossShardCall(
       ExecutionServices services,
       CrossShardHome coordinator,
@@ -89,7 +88,7 @@ final class CrossShardCall {
       CommandSpec spec,
       Request request,
       @Nullable PipelineBatch batch,
-      RequestMemory.Lease arguments,
+      RequestMemory.Lease memory,
       long seed,
       Runnable whenEnded) {
     this.services = services;
@@ -100,8 +99,7 @@ final class CrossShardCall {
     this.session = client.session();
     this.spec = spec;
     this.request = request;
-    this.arguments = arguments;
-    this.results = coordinator.memory.results.lease();
+    this.memory = memory;
     this.whenEnded = whenEnded;
     this.startedNs = services.clock().monotonicNs();
     this.scripts =
@@ -138,8 +136,7 @@ final class CrossShardCall {
     receipt.suspend();
     Consumer<Answer> answered = answer -> client.onLoop(RootTask.of(() -> homeAnswered(answer)));
     home.execute(_ ->
-        command =
-            coordinator.of(home, server).start(received, scripts, results, receipt, answered));
+        command = coordinator.of(home, server).start(received, scripts, memory, receipt, answered));
   }
 
   private ReceivedRequest received() {
@@ -211,8 +208,7 @@ final class CrossShardCall {
   /// Home answers even after its member has stopped, and uses the memory until then.
   private void homeAnswered(Answer answer) {
     end(answer);
-    results.release();
-    arguments.release();
+    memory.release();
   }
 
   private void end(Answer answer) {

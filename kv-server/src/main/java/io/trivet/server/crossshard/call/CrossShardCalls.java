@@ -1,8 +1,8 @@
 package io.trivet.server.crossshard.call;
 
-import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.KeyPositions;
 import io.trivet.server.crossshard.host.RunningShard;
 import io.trivet.server.crossshard.protocol.RequestMemory;
 import io.trivet.server.execute.Client;
@@ -25,8 +25,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: that event loop. Bounded by the clients, each of which has at most one.
 public final class CrossShardCalls {
-  /// For the objects that parsing, claims and steps make of each argument.
+  /// The objects that parsing and planning make of each command, argument and key.
+  private static final int COMMAND_BYTES = 512;
+
   private static final int WORD_BYTES = 32;
+  private static final int KEY_BYTES = 160;
+
+  /// The request itself, and its parts for each shard.
+  private static final int COPIES = 2;
 
   private final ExecutionServices services;
   private final CrossShardHome coordinator;
@@ -78,9 +84,9 @@ public final class CrossShardCalls {
       refusals.refuse(client.session(), spec, new CommandError(ErrorText.CLUSTER_DOWN));
       return RequestState.DONE;
     }
-    RequestMemory memory = coordinator.memory.arguments;
+    RequestMemory memory = coordinator.memory;
     long bytes = argumentBytes(client, spec, request);
-    if (bytes > memory.maxBytes()) {
+    if (bytes > memory.budget().limitBytes()) {
       refusals.refuse(client.session(), spec, new CommandError(ErrorText.CROSS_SHARD_TOO_LARGE));
       return RequestState.DONE;
     }
@@ -89,13 +95,13 @@ public final class CrossShardCalls {
       arguments = memory.lease();
     }
     if (!mayWait) {
-      arguments.hold(bytes);
-    } else if (!arguments.tryHold(bytes)) {
+      arguments.admit(bytes);
+    } else if (!arguments.tryAdmit(bytes)) {
       awaitMemory(client, arguments, bytes);
       return RequestState.AGAIN;
     }
     PipelineBatch batch = batch(batcher, spec, request);
-    if (batch != null && !arguments.tryHold(argumentBytes(batch.commands()))) {
+    if (batch != null && !arguments.tryAdmit(argumentBytes(batch.commands()))) {
       batch = null; // alone, small requests never wait for memory
     }
     CrossShardCall call =
@@ -125,20 +131,25 @@ public final class CrossShardCalls {
         : batcher.gather(spec, request);
   }
 
-  /// A blocking command may wait forever, so its keys count against its client's limit instead.
   private static long argumentBytes(Client client, CommandSpec spec, Request request) {
     if (spec.handler() == FlowHandler.EXEC) {
-      return argumentBytes(client.session().transaction().queued());
+      Transaction transaction = client.session().transaction();
+      return argumentBytes(transaction.queued()) + 2L * KEY_BYTES * transaction.watched().size();
     }
-    return spec.handler() instanceof BlockingHandler ? 0 : argumentBytes(request);
+    return argumentBytes(spec, request);
   }
 
   private static long argumentBytes(List<Transaction.Queued> commands) {
-    return commands.stream().mapToLong(each -> argumentBytes(each.request())).sum();
+    return commands.stream().mapToLong(each -> argumentBytes(each.spec(), each.request())).sum();
   }
 
-  private static long argumentBytes(Request request) {
-    return request.extentBytes() + (long) WORD_BYTES * request.count();
+  private static long argumentBytes(CommandSpec spec, Request request) {
+    KeyPositions keys = new KeyPositions();
+    long keyCount = spec.keys(request, keys) ? keys.count() : 0;
+    return COMMAND_BYTES
+        + (long) COPIES * request.extentBytes()
+        + (long) WORD_BYTES * request.count()
+        + KEY_BYTES * keyCount;
   }
 
   /// The client may have left by the time of the grant, or its request may take another route.
@@ -151,7 +162,7 @@ public final class CrossShardCalls {
             lease.release();
           }
         };
-    lease.await(bytes, () -> client.onLoop(RootTask.of(retry)));
+    lease.awaitAdmission(bytes, () -> client.onLoop(RootTask.of(retry)));
   }
 
   /// This member stops serving. A client's request is routed again unless it has had an effect.

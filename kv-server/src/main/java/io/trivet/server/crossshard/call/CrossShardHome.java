@@ -1,8 +1,8 @@
 package io.trivet.server.crossshard.call;
 
-import io.trivet.server.crossshard.branch.DraftMemory;
 import io.trivet.server.crossshard.host.LoopScheduler;
 import io.trivet.server.crossshard.host.RunningShard;
+import io.trivet.server.crossshard.protocol.RequestMemory;
 import io.trivet.server.crossshard.strategy.HomeRequests;
 import io.trivet.server.crossshard.strategy.HomeShard;
 import io.trivet.server.view.ServerAccess;
@@ -17,9 +17,9 @@ public final class CrossShardHome {
   private final Map<RunningShard, HomeRequests> epochs = new HashMap<>();
 
   /// The node's; for any thread.
-  final DraftMemory memory;
+  final RequestMemory memory;
 
-  public CrossShardHome(DraftMemory memory) {
+  public CrossShardHome(RequestMemory memory) {
     this.memory = memory;
   }
 

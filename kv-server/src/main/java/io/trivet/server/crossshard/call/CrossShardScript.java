@@ -10,10 +10,8 @@ import io.trivet.server.crossshard.strategy.ScriptRounds.Command;
 import io.trivet.server.execute.CommandExecutor;
 import io.trivet.server.execute.ErrorReplies;
 import io.trivet.server.execute.ExecutionServices;
-import io.trivet.server.execute.RollbackException;
 import io.trivet.server.execute.Scratch;
 import io.trivet.server.execute.ScriptContext;
-import io.trivet.server.execute.ScriptLimits;
 import io.trivet.server.execute.ScriptRun;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -27,6 +25,9 @@ import io.trivet.server.script.Script;
 import io.trivet.server.script.ScriptFlag;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ServerAccess;
+import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.memory.RequestBudget;
+import io.trivet.storage.memory.RequestMeter;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,11 +54,13 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   private final CallLog log;
   private final KillSwitch killSwitch;
   private final long seed;
+  private final RequestBudget.Account account;
   private final Scratch scratch = new Scratch();
   private final List<Runnable> untold = new ArrayList<>();
   private @Nullable Script script;
   private List<Bytes> keys = List.of();
   private boolean hasRound;
+  private long meteredBytes;
 
   /// The first pass that has run a command without data. All passes tell its time.
   private @Nullable CallingScript clock;
@@ -67,6 +70,8 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   CrossShardScript(
       CrossShardScripts owner, ScriptRounds rounds, Call call, boolean mayPredict, long seed) {
     this.seed = seed;
+    this.account = owner.services.requestBudget().newAccount();
+    account.belongTo(rounds.attempt());
     this.owner = owner;
     this.session = owner.session;
     this.rounds = rounds;
@@ -112,12 +117,25 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   }
 
   private Reply replyOrError() {
+    RequestMeter.current().begin(this::charge);
     try {
       return CommandExecutor.executeScript(call, this);
     } catch (CommandError notAdmitted) {
       return notAdmitted.reply();
     } finally {
       killSwitch.disarm();
+      RequestMeter.current().end();
+      account.hold(0);
+    }
+  }
+
+  /// Charges Lua, its reply and the messages that wait for the commit.
+  private void charge(long metered) {
+    meteredBytes = metered;
+    long bytes = metered + session.publishedBytes();
+    RequestBudget.Verdict verdict = account.tryHold(bytes);
+    if (verdict != RequestBudget.Verdict.GRANTED) {
+      throw NoRoomException.ofBudget(verdict, bytes);
     }
   }
 
@@ -210,9 +228,7 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
     Reply reply =
         whileWanted(
             () -> SplitQueue.executeWithoutData(command.spec(), command.request(), session, clock));
-    if (session.publishedBytes() > ScriptLimits.MOST_BYTES) {
-      throw RollbackException.withError(ErrorText.SCRIPT_TOO_LARGE);
-    }
+    charge(meteredBytes);
     return reply;
   }
 

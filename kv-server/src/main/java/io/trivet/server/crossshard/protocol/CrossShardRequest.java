@@ -13,7 +13,7 @@ public interface CrossShardRequest {
   /// The watched keys. Every attempt reserves and checks them with its first steps.
   List<Watch> watches();
 
-  /// Counts the results of its steps. The request releases it when it has no more use for them.
+  /// Counts what it holds at home. The request releases it when it has no more use for its reply.
   RequestMemory.Lease resultMemory();
 
   /// Starts an attempt from the beginning. Nothing that it computes may be visible outside the

@@ -13,6 +13,8 @@ import java.util.function.Consumer;
 /// Threads: the shard's. A script on another thread posts its calls there.
 public interface Execution {
 
+  AttemptId id();
+
   /// The shards to which this attempt must send its keys.
   ShardRanges ranges();
 
@@ -25,6 +27,12 @@ public interface Execution {
   /// Like [#run], for a round that no other follows. Writers can then prepare without a further
   /// message, so MSET needs only one.
   void runLast(Map<Integer, Step> steps, Consumer<Map<Integer, Bytes>> results);
+
+  /// Charges what the request keeps of its results until the attempt ends, or releases that if the
+  /// bytes are negative. Encoded steps and results are charged automatically, during their round.
+  ///
+  /// @return false if the attempt is abandoned instead
+  boolean hold(long bytes);
 
   /// Applies the writes of all steps.
   void commit();

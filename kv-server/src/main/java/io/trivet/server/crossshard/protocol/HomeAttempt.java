@@ -49,8 +49,12 @@ final class HomeAttempt implements Execution {
   private ArrayDeque<Map<Integer, Execute>> waves = new ArrayDeque<>();
   private Map<Integer, Bytes> results = new TreeMap<>();
   private Runnable afterWaves = () -> {};
-  private long resultBytes;
+  private long keptBytes;
+  private long stepBytes;
   private long roundResultBytes;
+
+  /// Set until the refusal, which is a later event, ends the attempt.
+  private boolean lacksMemory;
 
   /// Whether the current round may wait for reservations, which does not count as execution time.
   private boolean mayWait;
@@ -73,7 +77,8 @@ final class HomeAttempt implements Execution {
     this.executingSinceNs = context.nowNs();
   }
 
-  AttemptId id() {
+  @Override
+  public AttemptId id() {
     return id;
   }
 
@@ -100,6 +105,25 @@ final class HomeAttempt implements Execution {
   @Override
   public void runLast(Map<Integer, Step> steps, Consumer<Map<Integer, Bytes>> done) {
     whenIdle(() -> startRound(steps, true, done));
+  }
+
+  @Override
+  public boolean hold(long bytes) {
+    keptBytes += bytes;
+    return state != State.ENDED && charge();
+  }
+
+  private boolean charge() {
+    Runnable refusal = lacksMemory ? null : request.charge(stepBytes, keptBytes + roundResultBytes);
+    if (refusal != null) {
+      lacksMemory = true;
+      context.run(() -> {
+        if (state != State.ENDED) {
+          refusal.run();
+        }
+      });
+    }
+    return !lacksMemory;
   }
 
   @Override
@@ -144,8 +168,14 @@ final class HomeAttempt implements Execution {
       round.reserve(request.claims(), request.watches());
       mayWait = request.isRetrying();
     }
-    steps.values().forEach(step -> request.learn(step.claims()));
+    for (Step step : steps.values()) {
+      request.learn(step.claims(), rounds == 1);
+      stepBytes += step.commands().length();
+    }
     state = State.RUNNING;
+    if (!charge()) {
+      return;
+    }
     isLastRound = isLast;
     waves = round.waves(mayWait, isLast, votes::includes);
     afterWaves = () -> endRound(steps, done);
@@ -171,11 +201,10 @@ final class HomeAttempt implements Execution {
     }
   }
 
-  /// Counts a result, or ends the attempt. Those of earlier rounds may be part of the reply.
+  /// Counts a result, or ends the attempt.
   private boolean keeps(Bytes result) {
-    resultBytes += result.length();
     roundResultBytes += result.length();
-    return request.holdsResults(resultBytes, roundResultBytes);
+    return charge();
   }
 
   private void endRound(Map<Integer, Step> steps, Consumer<Map<Integer, Bytes>> done) {
@@ -187,6 +216,7 @@ final class HomeAttempt implements Execution {
     Map<Integer, Bytes> complete = results;
     results = new TreeMap<>();
     roundResultBytes = 0;
+    stepBytes = 0;
     complete.keySet().retainAll(steps.keySet());
     done.accept(complete);
   }

@@ -19,7 +19,8 @@ public interface LocalBranch {
   ///
   /// A branch never conflicts with itself, and may upgrade a shared claim. Its first call does not
   /// overtake a conflicting waiter; later calls consider only holders. The first grant freezes the
-  /// branch's clock, and keys that are due by then are deleted before they are granted (I30).
+  /// branch's clock, and keys that are due by then are deleted before they are granted (I30). After
+  /// a call that may wait, and no step, the next call reads the clock again.
   ///
   /// @param watches of this epoch; their keys are among the claims
   /// @param mayWait whether to queue, first come first served; true only in the first call (T4)

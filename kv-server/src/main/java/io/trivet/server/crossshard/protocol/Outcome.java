@@ -23,7 +23,7 @@ public sealed interface Outcome {
   /// @param shard a participant, or the home of a prepared transaction that holds a needed key
   record ShardDown(int shard) implements Outcome, Refusal {}
 
-  /// The attempt has exceeded [TransactionLimits#bytes].
+  /// The attempt has exceeded a node's memory for requests, or [TransactionLimits#bytes].
   record TooLarge() implements Outcome, Refusal {}
 
   /// The attempt has exceeded [TransactionLimits#executionMs].

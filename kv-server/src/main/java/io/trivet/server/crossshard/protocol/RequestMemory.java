@@ -1,27 +1,40 @@
 package io.trivet.server.crossshard.protocol;
 
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.SequencedSet;
+import io.trivet.storage.memory.RequestBudget;
+import io.trivet.storage.memory.RequestBudget.Verdict;
 
-/// A budget of bytes that the requests coordinated by one node share, first come first served
-/// (I36). A request that needs more than the budget takes all of it, and so runs alone.
+/// Charges the requests that a node coordinates to its [RequestBudget], and has the large ones wait
+/// their turn (ADR 0105).
 ///
-/// Threads: any. Invariants: a lease that waits holds no bytes, and its request holds no
-/// reservation, so no holder of either waits for it.
+/// A request keeps its arguments while it waits for room for its results, so one queue for both
+/// could deadlock.
+///
+/// Threads: any; a lease is used by one at a time.
 public final class RequestMemory {
-  /// Up to this size nothing is counted, so that large requests do not delay small ones.
+  /// Messages up to this size are not counted while they wait.
   public static final long SMALL_BYTES = 16 << 10;
 
-  private static final int MAX_BUDGETS = 4;
+  private static final int WINDOWS_PER_BUDGET = 8;
 
-  private final long limitBytes;
-  private final SequencedSet<Lease> waiting = new LinkedHashSet<>();
-  private long usedBytes;
+  private final RequestBudget budget;
+  private final long windowBytes;
+  private final AdmissionQueue argumentQueue;
+  private final AdmissionQueue resultQueue;
 
+  public RequestMemory(RequestBudget budget) {
+    this.budget = budget;
+    this.windowBytes = budget.limitBytes() / WINDOWS_PER_BUDGET;
+    this.argumentQueue = new AdmissionQueue(windowBytes);
+    this.resultQueue = new AdmissionQueue(windowBytes);
+  }
+
+  /// With a budget of its own.
   public RequestMemory(long limitBytes) {
-    this.limitBytes = limitBytes;
+    this(new RequestBudget(limitBytes));
+  }
+
+  public RequestBudget budget() {
+    return budget;
   }
 
   /// A lease that holds nothing yet.
@@ -29,99 +42,75 @@ public final class RequestMemory {
     return new Lease();
   }
 
-  /// The size above which a request is refused even if it runs alone.
-  public long maxBytes() {
-    return MAX_BUDGETS * limitBytes;
-  }
-
-  /// The bytes that all leases hold.
-  public synchronized long usedBytes() {
-    return usedBytes;
-  }
-
-  private void grantWaiting() {
-    List<Runnable> granted = new ArrayList<>();
-    synchronized (this) {
-      while (!waiting.isEmpty() && usedBytes + waiting.getFirst().wantedBytes <= limitBytes) {
-        Lease next = waiting.removeFirst();
-        next.set(next.wantedBytes);
-        granted.add(next.granted);
-      }
-    }
-    granted.forEach(Runnable::run);
-  }
-
-  /// One request's part of the budget.
+  /// What one request holds at its home.
   public final class Lease {
-    private long heldBytes;
-    private long wantedBytes;
-    private Runnable granted = () -> {};
+    /// Between attempts the request keeps its arguments, but not what it has derived from them.
+    private static final int IDLE_DIVISOR = 3;
 
-    /// Lets a small request end without taking the lock.
-    private volatile boolean isUsed;
+    private final RequestBudget.Account account = budget.newAccount();
+    private final AdmissionQueue.Ticket arguments = argumentQueue.ticket();
+    private final AdmissionQueue.Ticket results = resultQueue.ticket();
+    private long argumentBytes;
 
     private Lease() {}
 
-    /// Grows to hold so many bytes in all, unless they are not free or another lease waits.
-    public boolean tryHold(long bytes) {
-      if (bytes <= SMALL_BYTES) {
-        return true;
+    /// Admits a request whose arguments, parsed and planned, take so many bytes, if it is its turn.
+    public boolean tryAdmit(long bytes) {
+      boolean isAdmitted = arguments.tryHold(bytes);
+      if (isAdmitted) {
+        argumentBytes = bytes;
       }
-      synchronized (RequestMemory.this) {
-        long addedBytes = Math.min(bytes, limitBytes) - heldBytes;
-        if (addedBytes > 0 && (!waiting.isEmpty() || usedBytes + addedBytes > limitBytes)) {
-          return false;
-        }
-        hold(bytes);
-        return true;
-      }
+      return isAdmitted;
     }
 
-    /// The same even beyond the budget, for data that is already on the heap.
-    public void hold(long bytes) {
-      if (bytes > SMALL_BYTES) {
-        synchronized (RequestMemory.this) {
-          set(Math.max(heldBytes, Math.min(bytes, limitBytes)));
-        }
-      }
+    /// The same out of turn, for a request that is already on the heap.
+    public void admit(long bytes) {
+      arguments.hold(bytes);
+      argumentBytes = bytes;
     }
 
-    /// Gives up what it holds, and queues for so many bytes.
+    /// Queues until [#tryAdmit] succeeds.
     ///
-    /// @param whenGranted runs on any thread, possibly within this call; it must not block
-    public void await(long bytes, Runnable whenGranted) {
-      synchronized (RequestMemory.this) {
-        set(0);
-        wantedBytes = Math.min(bytes, limitBytes);
-        granted = whenGranted;
-        waiting.add(this);
-      }
-      grantWaiting();
+    /// @param ready runs on any thread, possibly within this call; it must not block
+    public void awaitAdmission(long bytes, Runnable ready) {
+      arguments.await(bytes, ready);
     }
 
-    /// Gives up what it holds or waits for. It can be used again.
+    /// Gives up all that it holds or waits for. A blocking command also does so before it sleeps,
+    /// and counts against its client's limit until its next attempt.
     public void release() {
-      if (isUsed) {
-        synchronized (RequestMemory.this) {
-          set(0);
-          waiting.remove(this);
-        }
-        grantWaiting();
-      }
+      account.hold(0);
+      results.release();
+      arguments.release();
     }
 
-    private void set(long bytes) {
-      isUsed = true;
-      usedBytes += bytes - heldBytes;
-      heldBytes = bytes;
+    /// The branches of this attempt on this node count as parts of the same request.
+    void beginAttempt(AttemptId id) {
+      account.belongTo(id);
     }
 
-    long limitBytes() {
-      return limitBytes;
+    /// Charges the arguments, and so many bytes of the current attempt.
+    Verdict tryHold(long attemptBytes) {
+      return account.tryHold(argumentBytes + attemptBytes);
     }
 
-    long maxBytes() {
-      return RequestMemory.this.maxBytes();
+    void endAttempt() {
+      account.hold(argumentBytes / IDLE_DIVISOR);
+    }
+
+    /// Whether it is the turn of an attempt with results of this size.
+    public boolean hasTurn(long resultBytes) {
+      return results.tryHold(resultBytes);
+    }
+
+    /// Queues for that turn, like [#awaitAdmission].
+    void awaitTurn(long resultBytes, Runnable ready) {
+      results.await(resultBytes, ready);
+    }
+
+    /// The size from which a turn excludes all others.
+    long windowBytes() {
+      return windowBytes;
     }
   }
 }

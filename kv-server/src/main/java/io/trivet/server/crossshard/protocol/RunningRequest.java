@@ -36,12 +36,16 @@ final class RunningRequest {
   /// Results that have yet to arrive are of unknown size, so a retry asks for this many times more.
   private static final int RESULT_GROWTH = 4;
 
+  /// A claim in the set of this class, and in the first round of a retry.
+  private static final int CLAIM_BYTES = 160;
+
   private final ShardContext context;
   private final Coordinator coordinator;
   private final CrossShardRequest request;
   private final Set<Claim> claims;
   private @Nullable HomeAttempt attempt;
   private boolean isRetrying;
+  private long learnedBytes;
   private int restarts;
   private int shortages;
   private long pauseNs = FIRST_PAUSE_NS;
@@ -63,8 +67,13 @@ final class RunningRequest {
     return claims;
   }
 
-  void learn(List<Claim> used) {
-    claims.addAll(used);
+  /// @param areCharged whether they come from the request's arguments, which account for them
+  void learn(List<Claim> used, boolean areCharged) {
+    for (Claim claim : used) {
+      if (claims.add(claim) && !areCharged) {
+        learnedBytes += CLAIM_BYTES + FieldEncoder.claimBytes(claim);
+      }
+    }
   }
 
   List<Watch> watches() {
@@ -83,36 +92,42 @@ final class RunningRequest {
     if (!hasEnded) {
       HomeAttempt started = coordinator.newAttempt(this);
       attempt = started;
-      request.execute(started);
+      request.resultMemory().beginAttempt(started.id());
+      Runnable refusal = charge(0, 0);
+      if (refusal == null) {
+        request.execute(started);
+      } else {
+        refusal.run();
+      }
     }
   }
 
-  /// Counts the results of the current attempt; if they do not fit, aborts it and returns false.
-  boolean holdsResults(long attemptBytes, long roundBytes) {
+  /// Charges what the current attempt holds; returns null, or else what aborts the attempt.
+  @Nullable Runnable charge(long stepBytes, long resultBytes) {
     RequestMemory.Lease memory = request.resultMemory();
-    if (roundBytes > memory.maxBytes()) {
-      refused(new Outcome.TooLarge());
-      return false;
-    }
-    if (memory.tryHold(attemptBytes)) {
-      return true;
-    }
+    return switch (memory.tryHold(learnedBytes + stepBytes + resultBytes)) {
+      case TOO_LARGE -> () -> refused(new Outcome.TooLarge());
+      case CONTENDED -> () -> refused(new Outcome.HeapShort());
+      case GRANTED -> memory.hasTurn(resultBytes) ? null : () -> retryInTurn(resultBytes);
+    };
+  }
+
+  private void retryInTurn(long resultBytes) {
     isRetrying = true;
     abandonAttempt();
-    retryWithMemory(RESULT_GROWTH * attemptBytes);
-    return false;
+    retryWithMemory(RESULT_GROWTH * resultBytes);
   }
 
   private void retryWithMemory(long bytes) {
     if (!hasEnded) {
-      request.resultMemory().await(bytes, () -> context.post(this::startAttempt));
+      request.resultMemory().awaitTurn(bytes, () -> context.post(this::startAttempt));
     }
   }
 
-  /// Each shortage doubles the part of home's budget that the request takes, up to all of it, so
+  /// Each shortage doubles the part of home's window that the request takes, up to all of it, so
   /// that fewer large requests of this node compete for the shard's heap.
   private void retryAfterShortage() {
-    long bytes = request.resultMemory().limitBytes() >> Math.max(0, 2 - shortages++);
+    long bytes = request.resultMemory().windowBytes() >> Math.max(0, 2 - shortages++);
     isRetrying = true;
     abandonAttempt();
     pause(() -> retryWithMemory(bytes));
@@ -153,6 +168,7 @@ final class RunningRequest {
     boolean fallsBack = (isOnNewKey || hasWaited) && ++restarts > MOST_RESTARTS;
     if (fallsBack) {
       claims.clear();
+      learnedBytes = 0;
       claims.add(new Claim.Shard(true));
     } else if (hasWaited && !isOnNewKey) {
       claims.addAll(claims.stream().map(RunningRequest::exclusive).toList());
@@ -237,6 +253,7 @@ final class RunningRequest {
       attempt.abandon();
       removeAttempt();
       request.abandoned();
+      request.resultMemory().endAttempt();
     }
   }
 

@@ -2,7 +2,6 @@ package io.trivet.server.crossshard.strategy;
 
 import io.trivet.server.crossshard.protocol.Execution;
 import io.trivet.server.crossshard.step.Caller;
-import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.value.Bytes;
@@ -19,6 +18,9 @@ import java.util.function.Consumer;
 ///
 /// Threads: the shard's. One per attempt; one call at a time.
 final class CommandRounds {
+  /// A result is also encoded, merged with others, or written to the client.
+  static final int RESULT_COPIES = 2;
+
   private final Execution execution;
   private final Caller caller;
   private final Planner planner;
@@ -53,7 +55,13 @@ final class CommandRounds {
     /// Of the commands that have ended, with no gap.
     private final List<Reply> replies = new ArrayList<>();
 
-    private final ReplySize size = new ReplySize();
+    private long replyBytes;
+
+    /// The results that the first unfinished command may still use, and those of the last round.
+    private long resultBytes;
+
+    private long roundBytes;
+    private long chargedBytes;
 
     Sequence(
         List<Plan> plans, boolean endsAttempt, Consumer<List<Reply>> done, Consumer<Reply> torn) {
@@ -67,7 +75,10 @@ final class CommandRounds {
       while (replies.size() < plans.size()) {
         switch (plans.get(replies.size())) {
           case Plan.Done(Reply reply) -> {
-            size.addAnyway(reply);
+            long bytes = ReplySize.bytes(reply);
+            replyBytes += bytes;
+            roundBytes = Math.max(0, roundBytes - bytes);
+            resultBytes = roundBytes;
             replies.add(reply);
           }
           case Plan.Torn(Reply error) -> {
@@ -75,22 +86,28 @@ final class CommandRounds {
             return;
           }
           case Plan.Round _ -> {
-            sendIfRoom();
+            if (charge(replyBytes + resultBytes)) {
+              send();
+            }
             return;
           }
         }
       }
-      done.accept(replies);
+      if (charge(caller.isScript() ? 0 : replyBytes)) { // a script's replies become Lua values
+        done.accept(replies);
+      }
     }
 
-    private void sendIfRoom() {
-      try {
-        size.requireRoom();
-      } catch (CommandError e) {
-        torn.accept(e.reply());
-        return;
-      }
-      send();
+    private boolean received(long bytes) {
+      roundBytes += bytes;
+      resultBytes += bytes;
+      return charge(replyBytes + resultBytes);
+    }
+
+    private boolean charge(long bytes) {
+      long addedBytes = bytes - chargedBytes;
+      chargedBytes = bytes;
+      return execution.hold(RESULT_COPIES * addedBytes);
     }
 
     /// Sends the next round of each command, up to one that may need a further round.
@@ -108,8 +125,10 @@ final class CommandRounds {
       }
       Consumer<Map<Integer, Bytes>> receiver =
           results -> {
-            steps.deliver(results);
-            advance();
+            roundBytes = 0;
+            if (steps.deliver(results, this::received)) {
+              advance();
+            }
           };
       if (isLast && endsAttempt) {
         execution.runLast(steps.build(), receiver);

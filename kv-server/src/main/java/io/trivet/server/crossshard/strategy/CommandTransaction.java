@@ -11,6 +11,7 @@ import io.trivet.server.crossshard.protocol.Watch;
 import io.trivet.server.receipt.Receipt;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.reply.ReplySize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -170,7 +171,7 @@ final class CommandTransaction implements CrossShardRequest {
         Call call = Objects.requireNonNull(rest.getFirst().call());
         ScriptRounds ofScript =
             new ScriptRounds(execution, request.caller(), home, rest.size() == 1);
-        scripts.start(ofScript, call, one -> add(List.of(one)), this::rollBack);
+        scripts.start(ofScript, call, this::addOfScript, this::rollBack);
       } else {
         List<Plan> plans = rest.stream().takeWhile(c -> !c.isScript()).map(this::plan).toList();
         rounds.run(plans, plans.size() == rest.size(), this::add, this::rollBack);
@@ -183,6 +184,12 @@ final class CommandTransaction implements CrossShardRequest {
       return call == null
           ? new Plan.Done(command.error())
           : rounds.planner().plan(call.databaseIndex(), call.spec(), call.request());
+    }
+
+    private void addOfScript(Reply one) {
+      if (execution.hold(CommandRounds.RESULT_COPIES * ReplySize.bytes(one))) {
+        add(List.of(one));
+      }
     }
 
     private void add(List<Reply> more) {

@@ -23,7 +23,7 @@ final class Outcomes {
           new Answer.Replied(Reply.error(ErrorText.SHARD_DOWN, shard));
       case Outcome.TooLarge _ -> refused(ErrorText.CROSS_SHARD_TOO_LARGE.text(), isExec);
       case Outcome.TimedOut _ -> refused(ErrorText.CROSS_SHARD_TOO_SLOW.text(), isExec);
-      case Outcome.HeapShort _ -> refused(ErrorText.DRAFTS_TOO_LARGE.text(), isExec);
+      case Outcome.HeapShort _ -> refused(ErrorText.REQUEST_BUDGET_CONTENDED.text(), isExec);
       case Outcome.Rejected(String error) -> refused(error, isExec);
     };
   }

@@ -2,6 +2,7 @@ package io.trivet.server.crossshard.strategy;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.Claim;
 import io.trivet.server.crossshard.protocol.Execution;
 import io.trivet.server.crossshard.step.Caller;
@@ -67,6 +68,11 @@ public final class ScriptRounds {
     return execution.ranges().shards().contains(home.number())
         ? new Claim.Key(0, rounds(false).planner().anyKeyOf(home.number(), "\0libraries:"), false)
         : new Claim.Shard(false);
+  }
+
+  /// The attempt in which the script runs.
+  public AttemptId attempt() {
+    return execution.id();
   }
 
   /// Abandons the attempt and starts the next.

@@ -4,6 +4,7 @@ import io.trivet.server.crossshard.protocol.Step;
 import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.crossshard.step.StepBuilder;
 import io.trivet.server.crossshard.step.StepResult;
+import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,11 +12,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /// Collects the parts of one round into a step per shard, and hands each command its results.
 ///
 /// Threads: the shard's.
 final class Steps {
+
+  private static final int ITEM_BYTES = 40;
 
   private record Place(int shard, int index) {}
 
@@ -45,9 +49,19 @@ final class Steps {
     return steps;
   }
 
-  void deliver(Map<Integer, Bytes> encoded) {
+  /// Decodes the results, and passes them on.
+  ///
+  /// @param fits is asked with the decoded size of each result, which can be many times the encoded
+  /// @return false, and delivers nothing, if one does not fit
+  boolean deliver(Map<Integer, Bytes> encoded, LongPredicate fits) {
     Map<Integer, StepResult> decoded = new TreeMap<>();
-    encoded.forEach((shard, bytes) -> decoded.put(shard, StepResult.decode(bytes)));
+    for (Map.Entry<Integer, Bytes> each : encoded.entrySet()) {
+      StepResult result = StepResult.decode(each.getValue());
+      if (!fits.test(heapBytes(result))) {
+        return false;
+      }
+      decoded.put(each.getKey(), result);
+    }
     for (Receiver receiver : receivers) {
       List<Plan.Result> results = new ArrayList<>(receiver.places().size());
       for (Place place : receiver.places()) {
@@ -56,5 +70,14 @@ final class Steps {
       }
       receiver.results().accept(results);
     }
+    return true;
+  }
+
+  private static long heapBytes(StepResult result) {
+    long bytes = 0;
+    for (StepResult.Item item : result.items()) {
+      bytes += ITEM_BYTES + ReplySize.bytes(item.reply()) + ReplySize.bytes(item.detail());
+    }
+    return bytes;
   }
 }

@@ -20,6 +20,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
 import io.trivet.storage.key.Slot;
+import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import java.nio.charset.StandardCharsets;
@@ -217,7 +218,7 @@ final class BorrowedKeysTest {
 
   private BranchDriver open(int shard) {
     ShardBranches branches =
-        shards.get(shard).branches(shard, RANGES.get(shard), new DraftMemory(DRAFTS_BYTES));
+        shards.get(shard).branches(shard, RANGES.get(shard), new RequestBudget(DRAFTS_BYTES));
     return new BranchDriver(shards.get(shard), branches.open(BranchDriver.ATTEMPT))
         .hold(new Claim.Shard(true));
   }

@@ -6,6 +6,7 @@ import static io.trivet.server.crossshard.branch.BranchDriver.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.SlotRange;
+import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.Claim;
 import io.trivet.server.crossshard.protocol.LocalBranch;
 import io.trivet.server.crossshard.protocol.Outcome;
@@ -22,6 +23,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Transaction;
+import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.value.Bytes;
@@ -47,7 +49,8 @@ final class KeyspaceBranchTest {
       new NodeFixture(AllCommands.declared(), "--enable-debug-command", "yes");
   private final NodeClient client = node.connect();
   private final NodeClient other = node.connect();
-  private final ShardBranches branches = node.branches(0, ALL_SLOTS, new DraftMemory(DRAFTS_BYTES));
+  private final ShardBranches branches =
+      node.branches(0, ALL_SLOTS, new RequestBudget(DRAFTS_BYTES));
   private final List<BranchDriver> opened = new ArrayList<>();
 
   @AfterEach
@@ -465,7 +468,9 @@ final class KeyspaceBranchTest {
 
     assertThat(writer.attempt(writer.step(Caller.PLAIN, "COPY large a", "COPY large b")))
         .isEqualTo(new Outcome.TooLarge());
-    assertThat(writer.attempt(writer.step(Caller.PLAIN, "GET large", "GET large")))
+    assertThat(
+            writer.attempt(
+                writer.step(Caller.PLAIN, "GET large", "GET large", "GET large", "GET large")))
         .isEqualTo(new Outcome.TooLarge());
 
     writer.branch.release();
@@ -522,7 +527,9 @@ final class KeyspaceBranchTest {
   }
 
   private BranchDriver open() {
-    opened.add(new BranchDriver(node, branches.open(BranchDriver.ATTEMPT)));
+    opened.add(
+        new BranchDriver(
+            node, branches.open(new AttemptId(BranchDriver.HOME, 1, 1L + opened.size()))));
     return opened.getLast();
   }
 }

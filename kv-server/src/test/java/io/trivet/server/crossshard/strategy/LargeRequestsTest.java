@@ -7,17 +7,20 @@ import io.trivet.server.crossshard.protocol.RequestMemory;
 import io.trivet.server.crossshard.protocol.TransactionMessage;
 import io.trivet.server.crossshard.strategy.ThreeShards.Started;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Concurrent large requests stay within the heap of their home and of their shards (ADR 0094).
 final class LargeRequestsTest {
-  private static final int VALUE_BYTES = 20_000;
+  private static final int VALUE_BYTES = 100_000;
   private static final String VALUE = "v".repeat(VALUE_BYTES);
 
   private final ThreeShards cluster = new ThreeShards();
-  private final RequestMemory results = new RequestMemory(5 * VALUE_BYTES);
+  private final RequestMemory results = new RequestMemory(80 * VALUE_BYTES);
 
   LargeRequestsTest() {
     cluster.shard(1).results = results;
@@ -28,18 +31,18 @@ final class LargeRequestsTest {
   @AfterEach
   void nothingStaysCounted() {
     cluster.close();
-    assertThat(results.usedBytes()).isZero();
+    assertThat(cluster.shards).allMatch(shard -> shard.results.budget().usedBytes() == 0);
   }
 
   /// Leaves the shard's branches room for two and a half values.
   private void shrinkHeap(int shard) {
-    cluster.shard(shard).heapBytes = 20 * VALUE_BYTES;
+    cluster.shard(shard).results = new RequestMemory(20 * VALUE_BYTES);
     cluster.failOver(shard);
   }
 
   private RequestMemory.Lease takeAllResultMemory() {
     RequestMemory.Lease other = results.lease();
-    assertThat(other.tryHold(Long.MAX_VALUE)).isTrue();
+    assertThat(other.hasTurn(Long.MAX_VALUE)).isTrue();
     return other;
   }
 
@@ -51,11 +54,11 @@ final class LargeRequestsTest {
     }
     long mostBytes = 0;
     while (cluster.deliver()) {
-      mostBytes = Math.max(mostBytes, results.usedBytes());
+      mostBytes = Math.max(mostBytes, results.budget().usedBytes());
     }
     cluster.settle();
 
-    assertThat(mostBytes).isBetween(2L * VALUE_BYTES, 5L * VALUE_BYTES);
+    assertThat(mostBytes).isBetween(2L * VALUE_BYTES, 10L * VALUE_BYTES);
     assertThat(readers).allMatch(each -> each.text().equals(VALUE + " " + VALUE));
   }
 
@@ -89,9 +92,56 @@ final class LargeRequestsTest {
   }
 
   @Test
-  void aRequestAboveTheBudgetRunsAloneUpToALimit() {
-    assertThat(cluster.run(1, "MGET" + " {c} {a}".repeat(9)).text()).startsWith(VALUE);
-    assertThat(cluster.run(1, "MGET" + " {c} {a}".repeat(11)).text()).contains("too much data");
+  void aLargeRequestRunsAloneUpToTheBudget() {
+    assertThat(cluster.run(1, "MGET" + " {c} {a}".repeat(19)).text()).startsWith(VALUE);
+    assertThat(cluster.run(1, "MGET" + " {c} {a}".repeat(21)).text()).contains("too much data");
+  }
+
+  private static String numbered(String format, int count) {
+    return IntStream.range(0, count).mapToObj(format::formatted).collect(Collectors.joining());
+  }
+
+  /// The names of these keys take 3% of the budget.
+  @Test
+  void claimsCountWithTheirObjects() {
+    shrinkHeap(2);
+    assertThat(cluster.run(1, "DEL {a}" + numbered(" {c}%d", 6_000)).text())
+        .contains("too much data");
+    assertThat(cluster.run(1, "DEL {a}" + numbered(" {c}%d", 3_000)).text()).isEqualTo(":1");
+  }
+
+  /// Waiting would not help, so the answer comes without any time passing.
+  @Test
+  void homeAndItsOwnBranchShareOneBudget() {
+    shrinkHeap(2);
+    String request = "MGET" + " {c} {a}".repeat(3);
+    assertThat(cluster.run(1, request).text()).startsWith(VALUE);
+    assertThat(cluster.run(2, request).text()).contains("too much data");
+  }
+
+  @Test
+  void resultsCountAsDecoded() {
+    shrinkHeap(1);
+    cluster.local("RPUSH {c}list" + " 1".repeat(1_000));
+    String[] reads = Collections.nCopies(30, "LRANGE {c}list 0 -1").toArray(String[]::new);
+    assertThat(cluster.exec(1, List.of(), reads).text()).contains("too much data");
+  }
+
+  @Test
+  void theResultsOfFinishedCommandsAreReleased() {
+    shrinkHeap(1);
+    String[] reads = Collections.nCopies(30, "PFCOUNT {c} {a}").toArray(String[]::new);
+    assertThat(cluster.exec(1, List.of(), reads).text()).startsWith("-WRONGTYPE");
+  }
+
+  /// LMOVE needs two rounds, which puts each SETBIT into a step of its own.
+  @Test
+  void thePaddingOfAllStepsMustFitIntoMemory() {
+    cluster.shard(2).node.memoryRoom(500_000);
+    String[] lines = numbered("SETBIT {c}%d 1600000 1,LMOVE {a}l {b}l LEFT LEFT,", 3).split(",");
+    assertThat(cluster.exec(1, List.of(), lines).text()).startsWith("-EXECABORT").contains("OOM");
+    assertThat(cluster.local("EXISTS {c}0")).isEqualTo(":0");
+    assertThat(cluster.exec(1, List.of(), lines[0], lines[1], lines[2]).text()).startsWith(":0");
   }
 
   @Test
@@ -139,7 +189,8 @@ final class LargeRequestsTest {
     Started refused = cluster.run(1, "MSET {b} 1 {c} x" + VALUE);
     cluster.pass(3_000);
 
-    assertThat(refused.text()).startsWith("-OOM too many large transactions");
+    assertThat(refused.text()).startsWith("-OOM too many large requests");
+    cluster.shard(2).transactions.countQueued(-10 * VALUE_BYTES);
     assertThat(cluster.run(1, "EXISTS {b} {c}").text()).isEqualTo(":1");
   }
 }

@@ -2,7 +2,6 @@ package io.trivet.server.crossshard.strategy;
 
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.AgentScheduler;
-import io.trivet.server.crossshard.branch.DraftMemory;
 import io.trivet.server.crossshard.host.DraftBranch;
 import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.MalformedTransactionException;
@@ -45,8 +44,7 @@ final class ShardFixture implements ShardLog, AgentScheduler {
   private final Map<AttemptId, Bytes> records = new LinkedHashMap<>();
   private long sequence;
   int epoch;
-  RequestMemory results = new RequestMemory(1 << 27);
-  long heapBytes = 1 << 30; // for the branches of the next epoch
+  RequestMemory results = new RequestMemory(1 << 30); // the branches get it with the next epoch
   ShardTransactions transactions;
   HomeRequests requests;
 
@@ -67,7 +65,7 @@ final class ShardFixture implements ShardLog, AgentScheduler {
             ++epoch,
             0,
             slots,
-            node.branches(number, slots, new DraftMemory(heapBytes)),
+            node.branches(number, slots, results.budget()),
             this,
             transport,
             this,
