@@ -44,6 +44,8 @@ public final class Draft implements AutoCloseable {
   private final WorkingCopies copies;
   private boolean changesDatabases;
   private long bytes;
+  private long valueBytes;
+  private long largestValueBytes;
 
   /// @param maxBytes up to which steps may let [#bytes] grow; never more than half of a frame
   public Draft(long maxBytes) {
@@ -73,6 +75,12 @@ public final class Draft implements AutoCloseable {
   /// The size of its encoded parts.
   public long bytes() {
     return bytes;
+  }
+
+  /// About how much memory one frame with all changes needs, besides the largest value. Counted
+  /// only below peer version 4, which has no batches.
+  public long singleFrameBytes() {
+    return valueBytes - largestValueBytes;
   }
 
   /// False if applying it would append no frame; it may still raise events.
@@ -236,6 +244,10 @@ public final class Draft implements AutoCloseable {
       throw new ReservedException(changed);
     }
     add(part, changed);
+    editor.measureChanges(value -> {
+      valueBytes += value;
+      largestValueBytes = Math.max(largestValueBytes, value);
+    });
   }
 
   static Claims changedBy(DraftPart part) {

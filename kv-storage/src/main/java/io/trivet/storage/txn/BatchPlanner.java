@@ -193,6 +193,14 @@ public final class BatchPlanner {
     bytes += addedBytes;
   }
 
+  /// About what a release without metadata records loads to change an entry.
+  static long loadedBytes(Entry entry) {
+    if (!entry.isLive()) {
+      return 0;
+    }
+    return entry.kind().isExpanded() ? ELEMENT_BYTES : entry.contentBytes();
+  }
+
   /// Makes sure that memory has what the batch needs.
   ///
   /// @throws ColdMissException with all that can be named so far

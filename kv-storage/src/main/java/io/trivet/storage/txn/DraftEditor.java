@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ public final class DraftEditor {
   private @Nullable Map<Integer, Space> spacesByLabel;
   private @Nullable Entry previous;
   private boolean wasEdited;
+  private Runnable afterRollback = () -> {};
   private List<DraftPart> borrowed = List.of();
   private IntPredicate ownsSlot = _ -> true;
   private @Nullable ScratchTables borrowedTables;
@@ -226,7 +228,28 @@ public final class DraftEditor {
       txn.takeBack();
       txn.events.forget();
       txn.databases.forget();
+      afterRollback.run();
     }
+  }
+
+  /// While a [#step] saves its part, below peer version 4: reports the size of each value that no
+  /// earlier part has changed, before or after the change, whichever is larger.
+  public void measureChanges(LongConsumer valueBytes) {
+    if (txn.keyspace().allowsFormat4()) {
+      return;
+    }
+    Map<Entry, Long> changed = new HashMap<>();
+    for (int i = 0; i < txn.entries.size(); i++) {
+      Entry entry = txn.entries.get(i);
+      if (entry.numberInFrame() != 0) {
+        changed.put(entry, BatchPlanner.loadedBytes(entry));
+      }
+    }
+    applied.values().forEach(changed::remove);
+    afterRollback =
+        () ->
+            changed.forEach((entry, after) ->
+                valueBytes.accept(Math.max(after, BatchPlanner.loadedBytes(entry))));
   }
 
   private boolean isRepeated(Claims scope, @Nullable DatabaseKey key) {
