@@ -66,6 +66,14 @@ final class WritesInFlightTest {
           String name = "-" + i;
           start(nodes, threads, (wire, number) -> count(wire, number, "{c}one" + name, 1));
           start(nodes, threads, (wire, number) -> count(wire, number, "{a}many" + name, 20));
+          start(
+              nodes,
+              threads,
+              (wire, number) -> readAndCount(wire, number, "{c}read" + name, false));
+          start(
+              nodes,
+              threads,
+              (wire, number) -> readAndCount(wire, number, "{a}tracked" + name, true));
           start(nodes, threads, (wire, number) -> transfer(wire, number, name));
           startQueue(nodes, threads, "{c}jobs" + name);
           startQueue(nodes, threads, "{b}idle" + name, "{c}tasks" + name);
@@ -101,6 +109,22 @@ final class WritesInFlightTest {
     for (int i = 1; i <= depth; i++) {
       assertThat(wire.read().text()).isEqualTo(String.valueOf((number - 1) * depth + i));
     }
+  }
+
+  /// Each read precedes a write of its key. The large value gets only a checksum in its receipt.
+  private static void readAndCount(Wire wire, long number, String key, boolean tracks)
+      throws IOException {
+    String large = "x".repeat(20_000);
+    if (number == 1) {
+      assertThat(wire.call("CLIENT", "TRACKING", tracks ? "ON" : "OFF").text()).isEqualTo("OK");
+      assertThat(wire.call("MSET", key, "0", key + "large", large).text()).isEqualTo("OK");
+    }
+    wire.send(List.of("GET", key + "large"));
+    wire.send(List.of("GET", key));
+    wire.send(List.of("INCR", key));
+    assertThat(wire.read().text()).isEqualTo(large);
+    assertThat(wire.read().text()).isEqualTo(String.valueOf(number - 1));
+    assertThat(wire.read().text()).isEqualTo(String.valueOf(number));
   }
 
   private static void transfer(Wire wire, long number, String name) throws IOException {

@@ -277,6 +277,7 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   private RequestState refuse(Session session, CommandSpec spec, CommandError reason) {
+    session.outbox().beginReadReceipt();
     refusals.refuse(session, spec, reason);
     return RequestState.DONE;
   }

@@ -32,6 +32,7 @@ public final class ForwardPort {
   private static final AttributeKey<Boolean> MULTIPLEXED =
       AttributeKey.valueOf("trivet.multiplexed");
   private static final AttributeKey<LostRequests> LOST = AttributeKey.valueOf("trivet.lost");
+  private static final AttributeKey<Integer> VERSION = AttributeKey.valueOf("trivet.peerVersion");
 
   /// A member that executes commands for other nodes.
   @FunctionalInterface
@@ -77,6 +78,11 @@ public final class ForwardPort {
   /// The slots that the sender on a connection assumes its shard to have; null if it names none.
   public static @Nullable SlotRange assumedSlots(Channel channel) {
     return channel.hasAttr(SLOTS) ? channel.attr(SLOTS).get() : null;
+  }
+
+  /// The peer version in the handshake of a connection.
+  public static int peerVersion(Channel channel) {
+    return channel.attr(VERSION).get();
   }
 
   /// Whether the requests on a connection come in batches, each with a [BatchHeader].
@@ -136,6 +142,7 @@ public final class ForwardPort {
       if (greeting.isMultiplexed()) {
         ctx.channel().attr(MULTIPLEXED).set(true);
       }
+      ctx.channel().attr(VERSION).set(greeting.version());
       if (greeting.expectsWelcome()) {
         ctx.channel().attr(LOST).set(greeting.lost());
       }

@@ -98,6 +98,9 @@ final class Forwarder implements RemoteRoutes {
 
   @Override
   public RequestState scatter(Route.Scatter route, CommandSpec spec, Request request) {
+    if (spec.mayWrite() && route.shards().stream().anyMatch(pending::holdsWrite)) {
+      return pending.hold();
+    }
     return sent(
         switch (route.kind()) {
           case KEYS -> gather(pending, route, spec, request);
@@ -142,11 +145,13 @@ final class Forwarder implements RemoteRoutes {
   }
 
   private RequestState command(Route.Forward route, CommandSpec spec, Request request) {
+    if (spec.mayWrite() && pending.holdsWrite(route.shard())) {
+      return pending.hold();
+    }
     pending.forwardsBy(route);
-    Lane lane = pending.lane(route.shard());
     boolean callsOthers = spec.categories().contains(AclCategory.SCRIPTING);
     Request sent = callsOthers ? OnBehalf.of(client.session().user(), request) : request;
-    return pending.forward(lane, sent, spec.mayWrite(), scripts.leaves(spec, request));
+    return pending.forward(route.shard(), sent, spec.mayWrite(), scripts.leaves(spec, request));
   }
 
   /// A member on this node may have stepped down since the client's last WATCH.
@@ -178,6 +183,9 @@ final class Forwarder implements RemoteRoutes {
     }
     if (ownLane.watchedShard() != 0) {
       return ownLane.execute(transaction, scripts.leaves(transaction));
+    }
+    if (Parcel.isWrite(transaction) && pending.holdsWrite(route.shard())) {
+      return pending.hold();
     }
     pending.forwardsBy(route);
     return forward(transaction, pending.lane(route.shard()));

@@ -72,6 +72,9 @@ final class Lane {
   /// Stands before all that wait, until the next connection tells whether its writes are in doubt.
   private @Nullable Lost lost;
 
+  /// The last parcel of [#beginFirst].
+  private @Nullable Parcel setup;
+
   /// The requests that were given since the last flush; null if none were.
   private @Nullable ByteBuf out;
 
@@ -153,6 +156,7 @@ final class Lane {
     parcel.place(own);
     own.release();
     waiting.addFirst(parcel);
+    setup = parcel;
   }
 
   /// Has everything go over the present connection from now on. If that ends nothing is tried
@@ -316,8 +320,9 @@ final class Lane {
   /// @param id as in its [Welcome]
   void ended(Deque<Parcel> sent, long servedNs, long id) {
     connection = null;
-    boolean mayContinue = !isClosed && !isBound && owner == null;
-    if (id != 0 && mayContinue && sent.stream().anyMatch(Parcel::mayHaveWritten)) {
+    // A recorded reply to the setup would leave the next connection without it.
+    boolean mayContinue = !isClosed && !isBound && !sent.contains(setup);
+    if (id != 0 && mayContinue && sent.stream().anyMatch(Parcel::needsReceipts)) {
       lost = new Lost(sent, servedNs, id);
     } else {
       takeBack(sent, servedNs, Outcomes.UNKNOWN);
@@ -348,6 +353,12 @@ final class Lane {
     if (last != null) {
       lost = null;
       takeBack(last.sent(), last.servedNs(), outcomes);
+      if (setup != null && waiting.remove(setup)) {
+        waiting.addFirst(setup);
+      }
+      if (owner != null) {
+        failTied();
+      }
       if (isBound) {
         failWaiting();
       }
@@ -389,7 +400,8 @@ final class Lane {
         written.add(client);
       }
       boolean isOfNode = parcel.clientId() == BatchHeader.ALL_CLIENTS;
-      if (!isOfNode && !answered.stream().allMatch(Outcome.Replied.class::isInstance)) {
+      if (!isOfNode
+          && (answered.contains(Outcome.UNKNOWN) || answered.contains(Outcome.NOT_APPLIED))) {
         doubtful.add(client);
       }
     }

@@ -8,12 +8,12 @@ import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.RemoteCallHandler;
 import io.trivet.server.receipt.Outcome;
 import io.trivet.server.receipt.Outcomes;
-import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
+import io.trivet.server.resp.SettingsPrefix;
 import io.trivet.server.script.Script;
 import io.trivet.server.session.Transaction;
-import io.trivet.storage.value.Bytes;
+import io.trivet.server.thread.BufferShortage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,9 +54,9 @@ final class Parcel {
     void end();
   }
 
-  private final Receiver receiver;
+  private Receiver receiver;
   private final int clientId;
-  private final int database;
+  private final int settings;
   private long deadlineNs;
   private long sentNs;
   private long number;
@@ -90,11 +90,11 @@ final class Parcel {
 
   /// @param deadlineNs until when it may look for somebody who executes them
   /// @param clientId equal for all parcels that must be executed in order
-  /// @param database that each command names, so that it runs there on whichever connection
-  Parcel(Receiver receiver, long deadlineNs, int clientId, int database) {
+  /// @param settings that each command names, so that they hold on any connection
+  Parcel(Receiver receiver, long deadlineNs, int clientId, int settings) {
     this.clientId = clientId;
     this.receiver = receiver;
-    this.database = database;
+    this.settings = settings;
     this.deadlineNs = deadlineNs;
   }
 
@@ -106,8 +106,8 @@ final class Parcel {
     return clientId;
   }
 
-  int database() {
-    return database;
+  int settings() {
+    return settings;
   }
 
   /// Names who takes it over, with its lane, if a split makes that lane obsolete. Without that it
@@ -196,9 +196,9 @@ final class Parcel {
     isOvertakenByWrite |= isByWrite;
   }
 
-  /// Whether it has an unanswered write that the member has not refused.
-  boolean mayHaveWritten() {
-    return !isRefused && unansweredWrites() != 0;
+  /// Whether it may be sent again only if the receipts allow that.
+  boolean needsReceipts() {
+    return !isRefused && (unansweredWrites() != 0 || isOvertakenByWrite);
   }
 
   private long unansweredWrites() {
@@ -249,8 +249,8 @@ final class Parcel {
     return source == buffer && to == source.writerIndex() && commands < MOST_COMMANDS;
   }
 
-  /// Adds a request whose reply nobody wants, before the first command. It names no database: what
-  /// is queued runs in that of its EXEC.
+  /// Adds a request whose reply nobody wants, before the first command. It names no settings: what
+  /// is queued runs with those of its EXEC.
   private void introduce(Request request) {
     write(request, 0, RequestEncoder.mostBytes(request));
     introductions++;
@@ -261,9 +261,21 @@ final class Parcel {
   ///
   /// @param mostBytes as [RequestEncoder] says
   void add(Request request, int mostBytes, boolean isWrite) {
-    write(request, database, mostBytes);
+    write(request, settings, mostBytes);
     writes |= isWrite ? 1L << commands : 0;
     commands++;
+  }
+
+  /// Adds a read that is to get a receipt.
+  void addRecordedRead(Request request, int mostBytes) {
+    write(request, settings | SettingsPrefix.READ_RECEIPT, mostBytes);
+    commands++;
+  }
+
+  /// Whether a transaction counts as a write.
+  static boolean isWrite(Transaction transaction) {
+    return transaction.queues(
+        spec -> spec.has(CommandFlag.WRITE) || spec.has(CommandFlag.MAY_REPLICATE));
   }
 
   /// Adds a transaction: one command with all that was queued before it. It is executed as a whole,
@@ -271,12 +283,10 @@ final class Parcel {
   ///
   /// @param exec as [#exec] gives it
   void add(Transaction transaction, Request exec) {
-    boolean isWrite = false;
+    boolean isWrite = isWrite(transaction);
     introduce(MULTI);
     for (Transaction.Queued queued : transaction.queued()) {
       introduce(queued.request());
-      isWrite |=
-          queued.spec().has(CommandFlag.WRITE) || queued.spec().has(CommandFlag.MAY_REPLICATE);
     }
     boolean onlyPublishes =
         isWrite && transaction.queued().stream().noneMatch(queued -> queued.spec().mayWrite());
@@ -333,8 +343,8 @@ final class Parcel {
     return renewal == null ? bytes() : RequestEncoder.mostBytes(renewal.get());
   }
 
-  private void write(Request request, int namedDatabase, int mostBytes) {
-    RequestEncoder.write(request, namedDatabase, mostBytes, source);
+  private void write(Request request, int prefix, int mostBytes) {
+    RequestEncoder.write(request, prefix, mostBytes, source);
     to = source.writerIndex();
   }
 
@@ -348,7 +358,7 @@ final class Parcel {
       buffer.writeBytes(before, begin, bytes);
     } else {
       Request request = renewal.get();
-      write(request, database, RequestEncoder.mostBytes(request));
+      write(request, settings, RequestEncoder.mostBytes(request));
     }
     to = buffer.writerIndex();
     before.release();
@@ -361,7 +371,10 @@ final class Parcel {
 
   /// Moves its requests, which are in flight, to an empty buffer that it now owns.
   void detach(ByteBuf own) {
-    own.writeBytes(source, from, bytes());
+    replaceSource(own.writeBytes(source, from, bytes()));
+  }
+
+  private void replaceSource(ByteBuf own) {
     source.release();
     source = own;
     from = 0;
@@ -397,23 +410,22 @@ final class Parcel {
 
   /// Answers all that is left with an error.
   void fail(String error) {
-    if (!isAnswered()) {
-      receiver.put(Unpooled.wrappedBuffer(errorLines(error, commands - answered)));
-      answered = commands;
+    for (; answered < commands; answered++) {
+      receiver.put(errorLine(error));
     }
     end();
   }
 
-  private static byte[] errorLines(String error, int count) {
-    return ("-" + error + "\r\n").repeat(count).getBytes(StandardCharsets.ISO_8859_1);
+  static ByteBuf errorLine(String error) {
+    return Unpooled.wrappedBuffer(("-" + error + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
   }
 
   /// The connection broke. Answers each write that may have been executed, with its reply if that
   /// is known, else with `INDOUBT`. The commands before such a write are answered too, because a
-  /// second try would see its change.
+  /// second try would see its change, unless [RepeatedReads] can check that try.
   ///
   /// @param isWriteBehind whether its client has such a write in a later parcel
-  /// @return the outcomes of the commands that it has answered
+  /// @return the outcomes of the commands that are not simply sent again
   List<Outcome> answerExecuted(boolean isWriteBehind, Outcomes outcomes) {
     if (isRefused) {
       return List.of();
@@ -424,32 +436,65 @@ final class Parcel {
         open.removeLast();
       }
     }
-    if (!open.isEmpty()) {
-      ByteBuf replies = Unpooled.buffer();
-      for (Outcome outcome : open) {
-        replies.writeBytes(
-            outcome instanceof Outcome.Replied(Bytes reply)
-                ? reply.array()
-                : errorLines(ErrorText.IN_DOUBT.text(), 1));
-      }
-      receiver.put(replies);
+    if (open.stream().noneMatch(Outcome.Checksum.class::isInstance) || !keepForResend(open)) {
+      open.replaceAll(each -> each instanceof Outcome.Checksum ? Outcome.UNKNOWN : each);
       answered += open.size();
     }
+    receiver = RepeatedReads.answer(open, receiver);
     return open;
   }
 
   private List<Outcome> unansweredOutcomes(Outcomes outcomes) {
     List<Outcome> open = new ArrayList<>();
+    int[] offsets = offsets();
+    for (int i = answered; i < commands; i++) {
+      Outcome outcome = outcomes.of(position + offsets[i + 1]);
+      // A write without effect could have one when it is repeated out of order.
+      open.add((isWrite(i) && outcome instanceof Outcome.Checksum) ? Outcome.NOT_APPLIED : outcome);
+    }
+    return open;
+  }
+
+  /// Where each command begins among the requests, and where the last one ends. An EXEC begins with
+  /// its MULTI.
+  private int[] offsets() {
+    int[] offsets = new int[commands + 1];
     ReplyScanner requests = new ReplyScanner(); // they have the form of replies
     long start = source.memoryAddress() + from;
     long end = start;
     for (int i = -introductions; i < commands; i++) {
       end = requests.scan(end, start + bytes());
-      if (i >= answered) {
-        open.add(outcomes.of(position + end - start));
+      offsets[Math.max(0, i) + 1] = (int) (end - start);
+    }
+    return offsets;
+  }
+
+  /// Keeps only the reads that have a checksum, and the commands behind all outcomes.
+  ///
+  /// @return false if there is no memory for that
+  private boolean keepForResend(List<Outcome> open) {
+    ByteBuf kept;
+    try {
+      kept = source.alloc().directBuffer(bytes());
+    } catch (OutOfMemoryError e) {
+      BufferShortage.require(e);
+      return false;
+    }
+    int[] offsets = offsets();
+    int count = 0;
+    long keptWrites = 0;
+    for (int i = answered; i < commands; i++) {
+      if (i - answered >= open.size() || open.get(i - answered) instanceof Outcome.Checksum) {
+        kept.writeBytes(source, from + offsets[i], offsets[i + 1] - offsets[i]);
+        keptWrites |= isWrite(i) ? 1L << count : 0;
+        count++;
       }
     }
-    return open;
+    replaceSource(kept);
+    commands = count;
+    writes = keptWrites;
+    answered = 0;
+    return true;
   }
 
   /// A write must not take effect after a later request of its client.
@@ -461,11 +506,7 @@ final class Parcel {
   /// Drops the requests that are answered, before the others are tried again.
   void dropAnswered() {
     if (answered > 0) {
-      ReplyScanner requests = new ReplyScanner(); // they have the form of replies
-      long base = source.memoryAddress();
-      for (int i = 0; i < answered; i++) {
-        from = (int) (requests.scan(base + from, base + to) - base);
-      }
+      from += offsets()[answered];
       commands -= answered;
       writes >>>= answered;
       answered = 0;

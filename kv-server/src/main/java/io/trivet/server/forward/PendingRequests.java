@@ -1,6 +1,8 @@
 package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
+import io.trivet.raft.PeerVersions;
+import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandTable;
@@ -43,6 +45,7 @@ final class PendingRequests implements Asker {
   /// The shards to which requests were forwarded since nothing was in flight.
   private final BitSet shards = new BitSet();
 
+  private final ReadsInFlight reads = new ReadsInFlight(this::allowsFlags);
   private @Nullable Run last;
   private @Nullable TrackedLanes tracked;
 
@@ -87,9 +90,21 @@ final class PendingRequests implements Asker {
         : tracked.lane(shard, replies);
   }
 
-  /// The database of the client's present command.
-  private int database() {
-    return client.session().databaseIndex();
+  /// The settings of the client's present command, as far as all nodes know them.
+  private int settings() {
+    int all = client.session().identity().settings();
+    int index = client.session().databaseIndex();
+    return (all == index || allowsFlags()) ? all : index;
+  }
+
+  private boolean allowsFlags() {
+    ClusterMap map = lanes.cluster().facts().map();
+    return map != null && map.peerVersion() >= PeerVersions.WITH_LARGE_REQUESTS;
+  }
+
+  /// See [ReadsInFlight#holdsWrite].
+  boolean holdsWrite(ShardFacts shard) {
+    return reads.holdsWrite(shard.number());
   }
 
   /// Whether nothing is under way.
@@ -136,7 +151,8 @@ final class PendingRequests implements Asker {
   /// Sends a request whose reply the client gets as it is.
   ///
   /// @param scripts that it needs there
-  RequestState forward(Lane lane, Request request, boolean isWrite, List<Script> scripts) {
+  RequestState forward(ShardFacts shard, Request request, boolean isWrite, List<Script> scripts) {
+    Lane lane = lane(shard);
     int mostBytes = RequestEncoder.mostBytes(request);
     if (bytes > 0 && bytes + mostBytes + replyBytes > MOST_BYTES) {
       return hold();
@@ -148,7 +164,13 @@ final class PendingRequests implements Asker {
       run = begin(lane, isHeard, mostBytes);
       last = run;
     }
-    run.parcel.add(request, mostBytes, isWrite);
+    if (!isWrite && reads.add(shard.number())) {
+      run.parcel.addRecordedRead(request, mostBytes);
+      run.recordedReads++;
+    } else {
+      run.parcel.add(request, mostBytes, isWrite);
+    }
+    run.allReads += isWrite ? 0 : 1;
     run.parcel.need(scripts);
     run.count(mostBytes);
     return RequestState.DONE;
@@ -216,7 +238,7 @@ final class PendingRequests implements Asker {
       public void ask(
           ShardFacts shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
         Lane lane = lanes.slowLane(shard, client.session().protocol());
-        Parcel parcel = send(lane, request, database(), isWrite, answered);
+        Parcel parcel = send(lane, request, settings(), isWrite, answered);
         parcel.need(scripts);
         parcel.whenMisrouted(rerouting);
         isAwaited = true;
@@ -232,7 +254,7 @@ final class PendingRequests implements Asker {
   /// The same over a given lane. If that becomes obsolete, the request fails.
   Parcel ask(Lane lane, Request request, boolean isWrite, Consumer<WholeReply> answered) {
     passCaching(lane);
-    Parcel parcel = send(lane, request, database(), isWrite, answered);
+    Parcel parcel = send(lane, request, settings(), isWrite, answered);
     isAwaited = true;
     return parcel;
   }
@@ -246,9 +268,10 @@ final class PendingRequests implements Asker {
       List<Script> scripts,
       boolean isWatched,
       Consumer<WholeReply> answered) {
+    keepPlace();
     passCaching(lane);
     Request exec = Parcel.exec(client.session().user());
-    Parcel parcel = begin(lane, database(), Parcel.mostBytes(transaction, exec), true, answered);
+    Parcel parcel = begin(lane, settings(), Parcel.mostBytes(transaction, exec), true, answered);
     parcel.add(transaction, exec);
     parcel.need(scripts);
     if (isWatched) {
@@ -268,7 +291,7 @@ final class PendingRequests implements Asker {
       Request exec,
       List<Script> scripts,
       Consumer<WholeReply> answered) {
-    Parcel parcel = begin(lane, database(), Parcel.mostBytes(transaction, exec), true, answered);
+    Parcel parcel = begin(lane, settings(), Parcel.mostBytes(transaction, exec), true, answered);
     parcel.add(transaction, exec);
     parcel.need(scripts);
     isAwaited = true;
@@ -283,7 +306,7 @@ final class PendingRequests implements Asker {
     long beganNs = lanes.nowNs();
     LongUnaryOperator leftMs = ms -> ms - TimeUnit.NANOSECONDS.toMillis(lanes.nowNs() - beganNs);
     boolean isWrite = call.spec().has(CommandFlag.WRITE);
-    Parcel parcel = send(lane, prefix.apply(call.request()), database(), isWrite, answered);
+    Parcel parcel = send(lane, prefix.apply(call.request()), settings(), isWrite, answered);
     parcel.renewBy(() -> prefix.apply(TimeoutArg.shortened(call, leftMs)));
     if (call.spec().handler() instanceof RemoteCallHandler) {
       parcel.forbidResend(); // MIGRATE
@@ -325,30 +348,30 @@ final class PendingRequests implements Asker {
   }
 
   private Parcel send(
-      Lane lane, Request request, int database, boolean isWrite, Consumer<WholeReply> answered) {
+      Lane lane, Request request, int settings, boolean isWrite, Consumer<WholeReply> answered) {
     int mostBytes = RequestEncoder.mostBytes(request);
-    Parcel parcel = begin(lane, database, mostBytes, isWrite, answered);
+    Parcel parcel = begin(lane, settings, mostBytes, isWrite, answered);
     parcel.add(request, mostBytes, isWrite);
     return parcel;
   }
 
   /// A parcel for one command, which the caller adds.
   Parcel begin(
-      Lane lane, int database, int mostBytes, boolean isWrite, Consumer<WholeReply> answered) {
-    Parcel parcel = question(database, isWrite, answered);
+      Lane lane, int settings, int mostBytes, boolean isWrite, Consumer<WholeReply> answered) {
+    Parcel parcel = question(settings, isWrite, answered);
     lane.begin(parcel, mostBytes);
     return parcel;
   }
 
-  private Parcel question(int database, boolean isWrite, Consumer<WholeReply> answered) {
+  private Parcel question(int settings, boolean isWrite, Consumer<WholeReply> answered) {
     Consumer<WholeReply> next = reply -> goOn(() -> answered.accept(reply));
-    return parcel(new Question(lanes, client, isWrite, next), database);
+    return parcel(new Question(lanes, client, isWrite, next), settings);
   }
 
   /// Ids repeat after 2^31 connections. Two clients with the same one only wait for each other.
-  private Parcel parcel(Parcel.Receiver receiver, int database) {
+  private Parcel parcel(Parcel.Receiver receiver, int settings) {
     int clientId = 1 + (int) (client.session().id() % Integer.MAX_VALUE);
-    return new Parcel(receiver, lanes.deadlineNs(), clientId, database);
+    return new Parcel(receiver, lanes.deadlineNs(), clientId, settings);
   }
 
   /// Runs a later step of the client's command. Without memory for what that asks the client is
@@ -426,13 +449,15 @@ final class PendingRequests implements Asker {
 
   /// Requests that follow each other to the same shard: their replies have one place in the outbox.
   final class Run implements Parcel.Receiver {
-    final Parcel parcel = parcel(this, database());
+    final Parcel parcel = parcel(this, settings());
     private final Lane lane;
     private final boolean isHeard;
     private final Outbox.Place place = client.session().outbox().reserve();
     private long ownBytes;
     private long receivedBytes;
     private int commands;
+    private int allReads;
+    private int recordedReads;
 
     private Run(Lane lane, boolean isHeard) {
       this.lane = lane;
@@ -443,7 +468,7 @@ final class PendingRequests implements Asker {
     private boolean goesOn(Lane wanted, boolean isWanted) {
       return lane == wanted
           && isHeard == isWanted
-          && parcel.database() == database()
+          && parcel.settings() == settings()
           && lane.isOpen(parcel)
           && place.isLast();
     }
@@ -479,6 +504,7 @@ final class PendingRequests implements Asker {
     public void end() {
       close(place);
       replyBytes = Math.max(LEAST_REPLY_BYTES, receivedBytes / commands);
+      reads.remove(allReads, recordedReads);
       ended(ownBytes);
     }
   }

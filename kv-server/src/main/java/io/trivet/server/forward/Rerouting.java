@@ -10,6 +10,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestDecoder;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.resp.RequestLimits;
+import io.trivet.server.resp.SettingsPrefix;
 import io.trivet.server.route.Route;
 import io.trivet.server.route.Router;
 import io.trivet.server.session.CrossShardPrefix;
@@ -92,7 +93,7 @@ final class Rerouting {
     private void resend() {
       requests.markReaderIndex();
       Transaction queue = decodeQueue();
-      Request received = withoutDatabase(decode());
+      Request received = withoutSettings(decode());
       boolean isForCluster = CrossShardPrefix.isOn(received);
       Request sent = CrossShardPrefix.inner(received);
       Request request = OnBehalf.inner(sent);
@@ -155,8 +156,8 @@ final class Rerouting {
       return decoder.request();
     }
 
-    private Request withoutDatabase(Request request) {
-      return parcel.database() == 0 ? request : request.view(1);
+    private Request withoutSettings(Request request) {
+      return SettingsPrefix.of(request) == 0 ? request : request.view(1);
     }
 
     private CommandSpec specOf(Request request) {
@@ -175,7 +176,7 @@ final class Rerouting {
         ShardFacts shard, int mostBytes, boolean isWrite, Consumer<WholeReply> whenAnswered) {
 
       Lane lane = pending.lane(shard, protocol);
-      Parcel next = pending.begin(lane, parcel.database(), mostBytes, isWrite, whenAnswered);
+      Parcel next = pending.begin(lane, parcel.settings(), mostBytes, isWrite, whenAnswered);
       next.need(parcel.scripts());
       next.whenMisrouted((again, from) -> new Resend(again, from, () -> {}).next());
       return next;

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.receipt.Outcome;
 import io.trivet.server.receipt.Outcomes;
+import io.trivet.server.receipt.ReadReceipts;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,8 @@ public record Welcome(long connection, Outcomes lost) {
           switch (outcome) {
             case Outcome.Replied(Bytes reply) ->
                 out.writeLong(position).writeInt(reply.length()).writeBytes(reply.array());
+            case Outcome.Checksum(Bytes sum) ->
+                out.writeLong(position).writeInt(sum.length()).writeBytes(sum.array());
             case Outcome.NotApplied _ -> out.writeLong(position).writeInt(NOT_APPLIED);
             case Outcome.Unknown _ -> out.writeLong(position).writeInt(UNKNOWN);
           }
@@ -69,7 +72,7 @@ public record Welcome(long connection, Outcomes lost) {
     return switch (length) {
       case NOT_APPLIED -> Outcome.NOT_APPLIED;
       case UNKNOWN -> Outcome.UNKNOWN;
-      default -> new Outcome.Replied(Bytes.of(ByteBufUtil.getBytes(in.readSlice(length))));
+      default -> ReadReceipts.decode(Bytes.of(ByteBufUtil.getBytes(in.readSlice(length))));
     };
   }
 }

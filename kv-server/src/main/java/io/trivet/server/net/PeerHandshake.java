@@ -52,7 +52,9 @@ final class PeerHandshake {
     if (receipts != null) {
       connection
           .outbox()
-          .recordReceipts(new SessionReceipts(receipts, connection::requestPosition));
+          .recordReceipts(
+              new SessionReceipts(
+                  receipts, connection::requestPosition, ForwardPort.peerVersion(channel)));
     }
   }
 }

@@ -74,6 +74,10 @@ public final class ConnectionReceipts {
     return id;
   }
 
+  ReceiptLog log() {
+    return log;
+  }
+
   /// A request starts, or resumes after [#suspend].
   ///
   /// @return a sequence before which its frame cannot end

@@ -12,6 +12,11 @@ public sealed interface Outcome {
   /// @param reply encoded for its connection
   record Replied(Bytes reply) implements Outcome {}
 
+  /// It was executed without effect, and only a checksum of its reply is known.
+  ///
+  /// @param encoded as by [ReadReceipts#checksum]
+  record Checksum(Bytes encoded) implements Outcome {}
+
   /// It has changed no data, and never will.
   record NotApplied() implements Outcome {}
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,9 @@ public final class ReceiptLog {
   /// A standby that falls further behind starts over.
   private static final int BACKLOG_BYTES = Batch.MAX_BYTES / 2;
 
+  /// Long replies of reads may take this much of each batch, so that they displace few writes.
+  private static final int READ_BYTES = 32 << 10;
+
   /// A buffer that has grown beyond this is not reused.
   private static final int KEPT_BYTES = 64 << 10;
 
@@ -35,6 +39,7 @@ public final class ReceiptLog {
 
   private final int epoch;
   private final LongSupplier appendedSequence;
+  private final AtomicInteger readBytesLeft = new AtomicInteger(READ_BYTES);
 
   @GuardedBy("changed")
   private final List<ConnectionReceipts> changed = new ArrayList<>();
@@ -84,6 +89,11 @@ public final class ReceiptLog {
   /// No frame that is appended from now on ends before this.
   long nextSequence() {
     return appendedSequence.getAsLong() + 1;
+  }
+
+  /// Whether the next batch has room for a long reply of a request without effect.
+  boolean takesRead(int bytes) {
+    return readBytesLeft.get() >= bytes && readBytesLeft.addAndGet(-bytes) >= 0;
   }
 
   void changed(ConnectionReceipts connection) {
@@ -152,6 +162,7 @@ public final class ReceiptLog {
     }
 
     private Batch takePending() {
+      readBytesLeft.set(READ_BYTES);
       Batch batch = new Batch(isReset, Bytes.of(ByteBufUtil.getBytes(pending)));
       isReset = false;
       pending.clear();

@@ -54,7 +54,7 @@ public final class KeysAhead {
 
   private boolean passRequest() {
     int words = number('*');
-    if (words > 1 && passDatabasePrefix()) {
+    if (words > 1 && passSettingsPrefix()) {
       words--;
     }
     int keyWord = 1;
@@ -79,10 +79,10 @@ public final class KeysAhead {
     return words != NONE;
   }
 
-  /// Skips a [DatabasePrefix], if one comes next.
-  private boolean passDatabasePrefix() {
+  /// Skips a [SettingsPrefix], if one comes next.
+  private boolean passSettingsPrefix() {
     if (end - at <= SHORT_HEADER_BYTES
-        || Native.getByte(at + SHORT_HEADER_BYTES) != DatabasePrefix.MARK) {
+        || Native.getByte(at + SHORT_HEADER_BYTES) != SettingsPrefix.MARK) {
       return false;
     }
     int bytes = number('$');

@@ -15,12 +15,12 @@ public final class RequestEncoder {
   /// A type byte, eleven digits at most, and the end of a line.
   private static final int HEADER_BYTES = 14;
 
-  /// A [DatabasePrefix] with its header: eleven bytes at most, so a length of two digits.
+  /// A [SettingsPrefix] with its header: eleven bytes at most, so a length of two digits.
   private static final int PREFIX_BYTES = 18;
 
   private RequestEncoder() {}
 
-  /// No request of these words is longer, in whatever database.
+  /// No request of these words is longer, with any settings.
   public static int mostBytes(Request request) {
     long bytes = HEADER_BYTES + PREFIX_BYTES;
     for (int i = 0; i < request.count(); i++) {
@@ -36,14 +36,14 @@ public final class RequestEncoder {
     write(request, 0, mostBytes, out);
   }
 
-  /// The same for a request that another node is to execute in `database`.
-  public static void write(Request request, int database, int mostBytes, ByteBuf out) {
+  /// The same for a request that another node is to execute with these settings.
+  public static void write(Request request, int settings, int mostBytes, ByteBuf out) {
     out.ensureWritable(mostBytes);
     long start = out.memoryAddress() + out.writerIndex();
     long at =
-        database == 0
+        settings == 0
             ? header('*', request.count(), start)
-            : prefix(database, header('*', request.count() + 1, start));
+            : prefix(settings, header('*', request.count() + 1, start));
     for (int i = 0; i < request.count(); i++) {
       int length = request.length(i);
       at = header('$', length, at);
@@ -54,9 +54,9 @@ public final class RequestEncoder {
   }
 
   /// The prefix has the form of a header: a mark, a number and the end of a line.
-  private static long prefix(int database, long at) {
-    long content = header('$', 1 + Int64Text.length(database), at);
-    return header((char) DatabasePrefix.MARK, database, content);
+  private static long prefix(int settings, long at) {
+    long content = header('$', 1 + Int64Text.length(settings), at);
+    return header((char) SettingsPrefix.MARK, settings, content);
   }
 
   private static void copy(Request request, int word, int length, long to) {

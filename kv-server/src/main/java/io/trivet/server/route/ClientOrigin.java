@@ -62,7 +62,7 @@ record ClientOrigin(Session session, LocalShards members, InFlight inFlight, Wri
 
   @Override
   public boolean canPublish() {
-    return session.tracker() == null;
+    return true;
   }
 
   @Override

@@ -230,7 +230,14 @@ public final class Outbox {
     }
   }
 
-  /// The receipt of that request.
+  /// The next reply is recorded too, although its request has no effect (ADR 0111).
+  public void beginReadReceipt() {
+    if (receipts != null) {
+      receipts.beginRead();
+    }
+  }
+
+  /// The receipt of the request that gets the next reply.
   ///
   /// @param protocol of its reply, 2 or 3
   public Receipt receipt(int protocol) {

@@ -7,8 +7,8 @@ import io.trivet.server.acl.User;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.Permissions;
 import io.trivet.server.pubsub.ChannelKind;
-import io.trivet.server.resp.DatabasePrefix;
 import io.trivet.server.resp.Request;
+import io.trivet.server.resp.SettingsPrefix;
 import io.trivet.server.thread.RootTask;
 import io.trivet.storage.value.Bytes;
 import java.util.Arrays;
@@ -54,7 +54,7 @@ public final class SessionUser {
     account = behalf == null ? access.ofDefault() : access.trusted();
   }
 
-  /// A request has come. If it is from another node, the session has the user and the database that
+  /// A request has come. If it is from another node, the session has the user and the settings that
   /// it names until the next.
   ///
   /// @return the request itself
@@ -62,7 +62,7 @@ public final class SessionUser {
     if (behalf == null) {
       return received;
     }
-    Request request = readCrossShardPrefix(selectDatabase(received));
+    Request request = readCrossShardPrefix(applySettings(received));
     Account other = behalf.account(request);
     Account next = other == null ? access.trusted() : other;
     if (!next.equals(account)) { // a volatile write would cost each request
@@ -105,15 +105,22 @@ public final class SessionUser {
     if (isCrossShard) {
       request = CrossShardPrefix.of(session.transaction().watched(), request);
     }
-    return DatabasePrefix.before(request, session.databaseIndex());
+    return SettingsPrefix.before(request, settings());
   }
 
-  /// Selects the database of a forwarded request, and returns the request without its prefix.
+  /// The session's settings for the [SettingsPrefix] of a forwarded request.
+  public int settings() {
+    return session.databaseIndex()
+        | (session.traits().leavesAccessClock() ? SettingsPrefix.NO_TOUCH : 0);
+  }
+
+  /// Applies the settings of a forwarded request, and returns the request without its prefix.
   ///
   /// A request for a database that this member lacks is replaced by the SELECT that reports this.
   /// The connection is shared, so an EXEC that is replaced must not leave its transaction open.
-  private Request selectDatabase(Request request) {
-    long database = DatabasePrefix.of(request);
+  private Request applySettings(Request request) {
+    long settings = SettingsPrefix.of(request);
+    long database = SettingsPrefix.database(settings);
     if (database != 0 && database >= session.server().storage().databases()) {
       if (session.inTransaction()) {
         session.dropTransaction();
@@ -123,7 +130,14 @@ public final class SessionUser {
     if (database != session.databaseIndex()) { // a volatile write would cost each request
       session.select((int) database);
     }
-    return database == 0 ? request : request.view(1);
+    boolean isNoTouch = (settings & SettingsPrefix.NO_TOUCH) != 0;
+    if (isNoTouch != session.traits().leavesAccessClock()) {
+      session.traits().leavesAccessClock(isNoTouch);
+    }
+    if ((settings & SettingsPrefix.READ_RECEIPT) != 0) {
+      session.outbox().beginReadReceipt();
+    }
+    return settings == 0 ? request : request.view(1);
   }
 
   /// Notes a blocking command for which another member waits; null when it is over.

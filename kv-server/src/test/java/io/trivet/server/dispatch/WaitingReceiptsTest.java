@@ -42,7 +42,7 @@ final class WaitingReceiptsTest {
 
   @BeforeEach
   void forward() {
-    client.session().outbox().recordReceipts(new SessionReceipts(connection, () -> POSITION));
+    client.session().outbox().recordReceipts(new SessionReceipts(connection, () -> POSITION, 4));
   }
 
   @AfterEach

@@ -81,7 +81,7 @@ final class BlockingTest {
               return readings.getLast();
             });
     PrimaryReceipts primary = new PrimaryReceipts(log, new ReceiptStore(), 0);
-    client.session().outbox().recordReceipts(new SessionReceipts(primary.open(), () -> 1));
+    client.session().outbox().recordReceipts(new SessionReceipts(primary.open(), () -> 1, 4));
     client.send("BLPOP", "jobs", "0");
     readings.clear();
 

@@ -158,6 +158,8 @@ final class ForwardingTest {
   @Test
   void whatMayHaveBeenExecutedIsNeverExecutedAgain() throws IOException {
     String key = members.key(2, 1);
+    // After this, the client's writes no longer wait for its reads.
+    client.askAll(List.of("GET " + members.key(3, 1), "DEL " + members.key(3, 1)));
     members.replaceOnce(2, 2, "+first\r\n+second\r\n+thi", "-99");
     List<String> requests =
         List.of("GET", "INCR", "GET", "INCR", "GET").stream()

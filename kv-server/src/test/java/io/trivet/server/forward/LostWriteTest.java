@@ -11,6 +11,7 @@ import io.trivet.server.receipt.ReceiptStore;
 import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.view.PauseControl;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -84,6 +85,7 @@ final class LostWriteTest {
 
   @Test
   void aPipelineContinuesAfterItsLastFrame() throws IOException {
+    pipelineAWriteBehindARead("x");
     execute(client, "SETNX " + key + " 0", "MULTI", "INCR " + key, "INCR " + key, "EXEC");
     long kept = replicate();
     execute(client, "GET " + key, "INCR " + key);
@@ -93,14 +95,129 @@ final class LostWriteTest {
         .containsExactly("0", "OK", "QUEUED", "QUEUED", "[11, 12]", "(nil)", "1");
   }
 
-  /// A second try of the read would see the write that follows it.
+  /// The successor has no data, so a second try of a read would have another reply.
   @Test
-  void aReadBeforeAnAppliedWriteIsInDoubt() throws IOException {
-    execute(client, "GET " + key, "INCR " + key);
+  void readsBeforeAnAppliedWriteGetTheirRecordedReplies() throws IOException {
+    pipelineAWriteBehindARead("x".repeat(1_000));
+    execute(client, "GET " + key, "GET " + otherKey, "LLEN " + key, "INCR " + key);
     failOver(replicate());
 
-    assertThat(client.next()).startsWith("INDOUBT");
+    assertThat(client.next(2)).containsExactly("10", "x".repeat(1_000));
+    assertThat(client.next()).startsWith("WRONGTYPE");
     assertThat(client.next()).isEqualTo("11");
+  }
+
+  /// The other client's write shows that the primary has taken all that was sent before it.
+  @Test
+  void aWriteWaitsForAReadWithoutAReceipt() throws IOException {
+    client.sendLines("GET " + key, "INCR " + key);
+    execute(clients.getLast(), "INCR " + otherKey);
+    failOver(replicate());
+
+    assertThat(client.next(2)).containsExactly("(nil)", "1");
+  }
+
+  @Test
+  void readsGetNoReceiptsOnceTheirClientHasStoppedWriting() throws IOException {
+    pipelineAWriteBehindARead("x");
+    failing.mayAnswer(true);
+    String[] reads =
+        Collections.nCopies(ReadsInFlight.RECORDED_READS, "GET " + key).toArray(String[]::new);
+    for (boolean isRecorded : List.of(true, false)) {
+      client.sendLines(reads);
+      assertThat(client.next(reads.length)).containsOnly("10");
+      assertThat(feed.next() != null).isEqualTo(isRecorded);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"x, xxx", "y, INDOUBT"})
+  void aLargeReadIsRepeatedAndCountsOnlyIfItIsUnchanged(String atSuccessor, String reply)
+      throws IOException {
+    pipelineAWriteBehindARead("x".repeat(100_000));
+    members.member(3, 2).node().connect().ask("SET", otherKey, "x".repeat(99_999) + atSuccessor);
+    String read = "GET " + otherKey;
+    execute(
+        client,
+        "GET " + key,
+        read,
+        "INCR " + key,
+        read,
+        "MULTI",
+        read,
+        "EXEC",
+        read,
+        "INCR " + key,
+        "GET " + key);
+    await(() ->
+        String.join(" ", failing.contents()).replace(key, "").replace(otherKey, "").contains("12"));
+    members.member(2, 2).listener().passLoops().join();
+    failOver(replicate());
+
+    assertThat(client.next(10))
+        .map(each -> each.replace("[", "").startsWith(reply) ? "read" : each)
+        .containsExactly("10", "read", "11", "read", "OK", "QUEUED", "read", "read", "12", "(nil)");
+  }
+
+  @Test
+  void aWriteThatHasFailedIsSentAgainWithALostWriteBeforeIt() throws IOException {
+    long before = endOfLog();
+    execute(client, "INCR " + otherKey, "LPUSH " + key + " wrong-type", "INCRBY " + key + " x");
+    replicate();
+    failOver(before);
+
+    assertThat(client.next(2)).containsExactly("1", "1");
+    assertThat(client.next()).startsWith("ERR value is not an integer");
+  }
+
+  @Test
+  void aRefusedWriteBeforeAnAppliedOneGetsItsError() throws IOException {
+    failing.memoryFull(true);
+    execute(client, "GETEX " + key, "SET " + otherKey + " v", "DEL " + key);
+    failOver(replicate());
+
+    assertThat(client.next()).isEqualTo("10");
+    assertThat(client.next()).startsWith("OOM");
+    assertThat(client.next()).isEqualTo("1");
+  }
+
+  @Test
+  void aScriptThatFailsAfterAWriteIsNotSentAgain() throws IOException {
+    execute(client, "EVAL \"redis.call('incr', KEYS[1]) return {err='LATE no'}\" 1 " + key);
+    failOver(replicate());
+
+    assertThat(client.next()).startsWith("LATE");
+    assertThat(client.ask("GET", key)).isEqualTo("(nil)");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 11", "false, 1"})
+  void aClientThatTracksKeysLearnsTheOutcomeAndTracksAgain(boolean hasFrame, String reply)
+      throws IOException {
+    failing.mayAnswer(true);
+    client.next(2 * Integer.parseInt(client.ask("HELLO", "3")));
+    client.ask("CLIENT", "TRACKING", "ON");
+    client.ask("GET", otherKey);
+    failing.mayAnswer(false);
+    long before = replicate();
+    execute(client, "INCR " + key, "GET " + otherKey);
+    long after = replicate();
+    failOver(hasFrame ? after : before);
+
+    assertThat(client.next(2)).containsExactly(reply, "");
+    assertThat(client.next(3)).containsExactly("2", "invalidate", "");
+    clients.getLast().ask("SET", otherKey, "new");
+    assertThat(client.next(3)).containsExactly("2", "invalidate", "[" + otherKey + "]");
+  }
+
+  /// Stores a value at the other key. The client's next reads get receipts.
+  private void pipelineAWriteBehindARead(String value) throws IOException {
+    failing.mayAnswer(true);
+    client.ask("SET", otherKey, value);
+    client.sendLines("GET " + key, "SET " + key + " 10");
+    assertThat(client.next(2)).containsExactly("10", "OK");
+    replicate();
+    failing.mayAnswer(false);
   }
 
   @Test

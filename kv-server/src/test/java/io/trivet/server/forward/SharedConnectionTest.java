@@ -146,6 +146,8 @@ final class SharedConnectionTest {
       String first, String second, String answers, String firstReply, String secondReply)
       throws IOException {
     members.raisePeerVersion();
+    // After this, the client's writes no longer wait for its reads.
+    slow.askAll(List.of("GET " + members.key(3, 1), "DEL " + members.key(3, 1)));
     String lines =
         answers.replace(" ", "\r\n").replace("CLUSTERDOWN", ErrorText.CLUSTER_DOWN.text());
     members.replaceOnce(2, 2, lines + "\r\n", second);

@@ -45,7 +45,7 @@ final class ReceiptsTest {
             assertThat(isApplied).as("seed %d: applied", seed).isFalse();
             counts[1]++;
           }
-          case Outcome.Unknown _ -> counts[2]++;
+          case Outcome.Unknown _, Outcome.Checksum _ -> counts[2]++;
         }
       }
     }
@@ -135,7 +135,7 @@ final class ReceiptsTest {
   @ParameterizedTest
   @CsvSource({"10, 1, Replied", "10, 200, NotApplied", "11, 200, Replied", "0, 200, Replied"})
   void aLongReplyIsKeptOnlyIfTheRequestMayHaveWritten(long sequence, int bytes, String outcome) {
-    SessionReceipts session = new SessionReceipts(connection, () -> 1);
+    SessionReceipts session = new SessionReceipts(connection, () -> 1, 3);
     session.begin();
     session.replied(Unpooled.copiedBuffer("+" + "x".repeat(bytes) + "\r\n", US_ASCII), 0, sequence);
     replicate();
@@ -146,7 +146,7 @@ final class ReceiptsTest {
 
   @Test
   void theLimitOfADeferredReplyIsItsEncodedSize() {
-    SessionReceipts session = new SessionReceipts(connection, () -> 1);
+    SessionReceipts session = new SessionReceipts(connection, () -> 1, 3);
     session.begin();
     session.current(2).complete(Reply.array(Collections.nCopies(3_000, Reply.OK)), 11);
     replicate();
@@ -208,7 +208,7 @@ final class ReceiptsTest {
     SimRequest(ConnectionReceipts connection, long position) {
       this.connection = connection;
       this.position = position;
-      this.session = new SessionReceipts(connection, () -> position);
+      this.session = new SessionReceipts(connection, () -> position, 3);
     }
   }
 

@@ -142,7 +142,8 @@ final class FeedTest {
     ReceiptLog receipts = new ReceiptLog(EPOCH, () -> 0);
     log.receipts = receipts;
     SessionReceipts session =
-        new SessionReceipts(new PrimaryReceipts(receipts, new ReceiptStore(), 0).open(), () -> 1);
+        new SessionReceipts(
+            new PrimaryReceipts(receipts, new ReceiptStore(), 0).open(), () -> 1, 4);
     log.append(1_000, 1);
     long end = log.append(2 << 20, 2);
     try (RawEnd standby = greeted(PeerVersions.WITH_RECOVERY)) {

@@ -102,7 +102,7 @@ final class RouterFixture {
     return last;
   }
 
-  private static String describe(Route route) {
+  static String describe(Route route) {
     return switch (route) {
       case Route.Local(int shard) -> "local " + shard;
       case Route.Forward forward -> "forward " + forward.kind() + " " + forward.shard().number();

@@ -15,6 +15,7 @@ import io.trivet.server.config.Setting;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.Signpost;
+import io.trivet.server.session.Transaction;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Objects;
@@ -200,6 +201,50 @@ final class RouterTest {
     } finally {
       shared.set(List.of(new Setting("atomic-multi-key-commands", "yes")), ConfigAccess.LOCAL);
     }
+  }
+
+  /// The request was for a shard that had the slots up to `last`, and is now shards 1 and 2, or all
+  /// three.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          yes | 10000 | GET bar      | forward COMMAND 1
+          yes | 10000 | MGET bar c c | coordinate 2 remote
+          no  | 10000 | MGET bar c c | scatter KEYS [1, 2, 3]
+          yes | 10000 | FLUSHALL     | scatter ALL [1, 2]
+          yes | 16383 | FLUSHALL     | coordinate 1 remote
+          yes | 10000 | WAIT 0 0     | scatter COPIES [1, 2]
+          """)
+  void reroutesAfterASplitByTheSameRules(String isAtomic, int last, String line, String expected)
+      throws ConfigSetException {
+    Maps.allowCrossShard(node.table);
+    Signpost client = node.nodePort();
+    Request request = Request.of(line.split(" ", -1));
+    CommandSpec spec = Objects.requireNonNull(COMMANDS.find(request));
+    Config shared = client.session().server().config();
+    shared.set(List.of(new Setting("atomic-multi-key-commands", isAtomic)), ConfigAccess.LOCAL);
+    try {
+      Route route =
+          client
+              .router()
+              .reroute(
+                  spec, request, new Transaction(), new SlotRange(0, last), node.table.facts());
+      assertThat(RouterFixture.describe(route)).isEqualTo(expected);
+    } finally {
+      shared.set(List.of(new Setting("atomic-multi-key-commands", "yes")), ConfigAccess.LOCAL);
+    }
+  }
+
+  @Test
+  void waitCoversAllShardsAfterAQueuedScript() {
+    Maps.allowCrossShard(node.table);
+    Signpost client = node.nodePort();
+    route(client, "MULTI; EVAL x 1 c; EXEC");
+    client.session().transaction().close();
+
+    assertThat(route(client, "WAIT 1 0")).isEqualTo("scatter COPIES [1, 2, 3]");
   }
 
   @Test
