@@ -19,11 +19,11 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
 
   private static final Set<String> SCANS = Set.of("scan", "hscan", "sscan", "zscan");
   private static final Set<String> EXPIRES = Set.of("expire", "pexpire", "hexpire", "hpexpire");
-  private static final Set<String> WAITS = Set.of("blmove", "brpoplpush");
+  
   private static final Set<String> EMPTY = Set.of("0", "-1", "-2");
   private static final Set<String> LAST_COUNTS = Set.of("WEIGHTS", "FROMLONLAT", "FROMMEMBER");
   private static final Set<String> ONLY_ONCE = Set.of("BIT", "BYTE", "BYLEX", "BYSCORE", "REV");
-  private static final String END_OF_RANGE = "ERR min or max is not a float";
+  
 
   private static final String WORDS_FIRST =
       "words are checked before keys are looked at: a fault beside a missing key or script, or a"
@@ -31,12 +31,7 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
 
   private static final List<Reviewed> ALL =
       List.of(
-          parts(
-              "an end of a range of scores is a number as everywhere",
-              e ->
-                  e.ours().isError()
-                      && e.ours().text().equals(END_OF_RANGE)
-                      && e.request().stream().anyMatch(Reviewed::isOnlyForStrtod)),
+          
           parts(WORDS_FIRST, e -> isFaultBesideMissingKey(e) && stores(e)),
           same(WORDS_FIRST, Reviewed::isFaultBesideMissingKey),
           parts(
@@ -124,9 +119,7 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
                   SCANS.contains(e.command())
                       && e.ours().text().equals("ERR invalid cursor")
                       && !e.word(e.command().equals("scan") ? 1 : 2).matches("[0-9]+")),
-          same(
-              "a wait without success in a transaction is *-1",
-              e -> WAITS.contains(e.command()) && e.redis().isNil() && e.ours().isNil()),
+          
           same(
               "BITFIELD_RO: any word that is not GET gets one error",
               e ->
@@ -372,9 +365,4 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
         .allMatch(child -> isNothing(child) || child.text().equals("0"));
   }
 
-  /// Blanks, nothing at all, and what is beyond a double.
-  private static boolean isOnlyForStrtod(String word) {
-    String number = word.startsWith("(") ? word.substring(1) : word;
-    return number.isEmpty() || number.startsWith(" ") || number.matches("1e-?400");
-  }
 }

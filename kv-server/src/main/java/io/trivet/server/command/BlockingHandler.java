@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// the locks of its slots, whenever one of its keys has changed, until it answers or its time is
 /// up.
 ///
-/// Inside MULTI and scripts it does not wait: what it says at the timeout is its answer.
+/// Inside MULTI and scripts it does not wait; see [Attempt#executeOnce].
 ///
 /// @param attempt one attempt
 /// @param timeoutMs how long to wait: [#FOR_EVER], [#NOT_AT_ALL], or milliseconds
@@ -41,6 +41,11 @@ public record BlockingHandler(
     ///   and ends the wait, while a [io.trivet.storage.txn.WrongTypeException] in a later attempt
     ///   means that what is there now is not waited for
     @Nullable Reply execute(Call call, KeyspaceTxn txn);
+
+    /// The same inside MULTI and scripts, where null stands for the reply at the timeout.
+    default @Nullable Reply executeOnce(Call call, KeyspaceTxn txn) {
+      return execute(call, txn);
+    }
   }
 
   @Override
@@ -50,7 +55,7 @@ public record BlockingHandler(
 
   /// The same without a session, which it does not use.
   public Reply executeAtOnce(Call call, KeyspaceTxn txn) {
-    Reply reply = attempt.execute(call, txn);
+    Reply reply = attempt.executeOnce(call, txn);
     return reply == null ? atTimeout.apply(call) : reply;
   }
 }

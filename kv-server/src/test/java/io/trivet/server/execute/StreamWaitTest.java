@@ -68,7 +68,18 @@ final class StreamWaitTest {
   }
 
   @Test
-  void aReaderOfAStandbyLooksAgainByItself() {
+  void aConsumerLearnsThatItsStreamHasExpired() {
+    ask("XGROUP CREATE s g $ MKSTREAM");
+    NodeClient consumer = waiting("XREADGROUP GROUP g a BLOCK 0 STREAMS s >");
+    ask("PEXPIRE s 100");
+    ask("PEXPIRE s 300");
+    node.pass(200);
+    assertThat(consumer.take()).isEmpty();
+    node.pass(100);
+    assertThat(consumer.take()).startsWith("-NOGROUP");
+  }
+
+  @Test void aReaderOfAStandbyLooksAgainByItself() {
     node.mayWrite(false);
     NodeClient reader = waiting("XREAD BLOCK 100 STREAMS s $");
     Object first = reader.session().blockedCall();

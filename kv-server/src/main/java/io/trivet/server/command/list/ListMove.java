@@ -13,6 +13,7 @@ import static io.trivet.server.command.KeyFlag.DELETE;
 import static io.trivet.server.command.KeyFlag.INSERT;
 import static io.trivet.server.command.KeyFlag.RW;
 
+import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Composition;
@@ -30,6 +31,7 @@ import io.trivet.storage.txn.ListEditor;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// LMOVE and RPOPLPUSH, which move an element from an end of a list to an end of another or of the
@@ -67,9 +69,7 @@ public final class ListMove {
           .arguments(SOURCE, DESTINATION, FROM, TO, TIMEOUT)
           .acrossShards(
               new ShardStrategy.Compose(call -> compose(call, call.get(FROM), call.get(TO))))
-          .blockingHandler(
-              (call, txn) -> moveIfAny(call, txn, call.get(FROM), call.get(TO)),
-              TIMEOUT,
+          .blockingHandler(new BlockingMove((call, txn) -> moveIfAny(call, txn, call.get(FROM), call.get(TO))), TIMEOUT,
               Reply.absentArray());
 
   public static final CommandSpec BRPOPLPUSH =
@@ -82,10 +82,21 @@ public final class ListMove {
               new ShardStrategy.Compose(call -> compose(call, ListEnd.RIGHT, ListEnd.LEFT)))
           .history("6.0.0", "Takes the timeout as a double.")
           .deprecated("6.2.0", "`BLMOVE` with the `RIGHT` and `LEFT` arguments")
-          .blockingHandler(
-              (call, txn) -> moveIfAny(call, txn, ListEnd.RIGHT, ListEnd.LEFT),
-              TIMEOUT,
+          .blockingHandler(new BlockingMove((call, txn) -> moveIfAny(call, txn, ListEnd.RIGHT, ListEnd.LEFT)), TIMEOUT,
               Reply.absentArray());
+
+  /// Where it cannot wait, it answers a null string like LMOVE, and not a null array.
+  private record BlockingMove(BlockingHandler.Attempt move) implements BlockingHandler.Attempt {
+    @Override
+    public @Nullable Reply execute(Call call, KeyspaceTxn txn) {
+      return move.execute(call, txn);
+    }
+
+    @Override
+    public Reply executeOnce(Call call, KeyspaceTxn txn) {
+      return Objects.requireNonNullElse(execute(call, txn), Reply.absent());
+    }
+  }
 
   private ListMove() {}
 
@@ -157,7 +168,7 @@ public final class ListMove {
         found -> {
           if (!(WaitedKeys.ignoringType(call, found.getFirst()) instanceof Reply.Bulk element)) {
             return new Composition.Done(
-                call.spec().has(BLOCKING) ? Reply.absentArray() : Reply.absent());
+                Reply.absent());
           }
           Composition.requireSuccess(found.getLast());
           return new Composition.Write(

@@ -59,7 +59,7 @@ final class XReadGroup {
   private static @Nullable Reply read(Call call, KeyspaceTxn txn) {
     List<Bytes> keys = call.all(ReadOptions.KEYS);
     List<Bytes> ids = call.all(ReadOptions.IDS);
-    long nextIdleAtMs = Long.MAX_VALUE;
+    long retryAtMs = Long.MAX_VALUE;
     EntryReplies replies = new EntryReplies();
     Map<Bytes, Delivery> deliveries = new LinkedHashMap<>();
     List<Reply> found = new ArrayList<>();
@@ -80,7 +80,11 @@ final class XReadGroup {
           id.equals(StreamId.MAX)
               ? giveNext(delivery, keys.get(i), call, txn)
               : delivery.giveAgain(id, ReadOptions.count(call));
-      nextIdleAtMs = Math.min(nextIdleAtMs, delivery.nextIdleAtMs());
+      retryAtMs = Math.min(retryAtMs, delivery.nextIdleAtMs());
+      long expiresAtMs = txn.expiresAtMs(keys.get(i));
+      if (expiresAtMs != KeyspaceTxn.NEVER) {
+        retryAtMs = Math.min(retryAtMs, expiresAtMs); // background expiry wakes no client
+      }
       if (entries != null) {
         found.add(Reply.bulk(keys.get(i)));
         found.add(entries);
@@ -93,7 +97,7 @@ final class XReadGroup {
     if (!isWaiting || !found.isEmpty()) {
       deliveries.values().forEach(Delivery::make);
     }
-    call.remember(new BlockingHandler.RetryAt(nextIdleAtMs));
+    call.remember(new BlockingHandler.RetryAt(retryAtMs));
     return found.isEmpty() ? null : Reply.mapOrPairs(found);
   }
 

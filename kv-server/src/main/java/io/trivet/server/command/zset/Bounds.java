@@ -10,6 +10,8 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.LexBound;
 import io.trivet.storage.value.ScoreBound;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /// The ends of ranges as clients write them.
 ///
@@ -18,6 +20,8 @@ import io.trivet.storage.value.ScoreBound;
 /// member  = "-" | "+" | ("[" | "(") bytes   below all, above all, included, left out
 /// ```
 final class Bounds {
+
+  private static final Pattern DECIMAL = Pattern.compile("[+-]?(\\d++(\\.\\d*+)?|\\.\\d++)([eE][+-]?\\d++)?");
 
   private Bounds() {}
 
@@ -34,11 +38,26 @@ final class Bounds {
   /// @throws CommandError if `text` is no end of a range of scores
   static ScoreBound score(Bytes text) {
     boolean isExclusive = !text.isEmpty() && text.at(0) == '(';
-    double score = Float64Text.parse(isExclusive ? text.slice(1, text.length()) : text);
+    double score = parseScore(isExclusive ? text.slice(1, text.length()) : text);
     if (Double.isNaN(score)) {
       throw new CommandError(ErrorText.MIN_MAX_NOT_A_FLOAT);
     }
     return new ScoreBound(score, isExclusive);
+  }
+
+  /// Redis is more lenient here than for scores: the empty string is 0, leading spaces are skipped,
+  /// and a number beyond a double is rounded. Some languages print their largest double that way.
+  private static double parseScore(Bytes text) {
+    int from = 0;
+    while (from < text.length() && text.at(from) == ' ') {
+      from++;
+    }
+    double score = text.isEmpty() ? 0 : Float64Text.parse(text.array(), from, text.length() - from);
+    if (!Double.isNaN(score)) {
+      return score;
+    }
+    String number = new String(text.array(), from, text.length() - from, StandardCharsets.ISO_8859_1);
+    return DECIMAL.matcher(number).matches() ? Double.parseDouble(number) : Double.NaN;
   }
 
   /// @throws CommandError if `text` is no end of a range of members
