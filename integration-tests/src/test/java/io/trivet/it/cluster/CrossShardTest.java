@@ -208,6 +208,25 @@ final class CrossShardTest extends SharedCluster {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aWatchOfAMissingKeyOutlastsTheTombstonesOfItsSlot(int node) throws IOException {
+    try (Wire alone = connect(node);
+        Wire across = connect(node);
+        Wire failing = connect(node);
+        Wire shard = Wire.connect(nodes.port(3) + 3)) {
+      ask(alone, "WATCH {a}1");
+      ask(across, "WATCH {a}2 {c}");
+      ask(failing, "WATCH {a}3 {c}");
+      ask(alone, "MSET {a}3 v {b} v; DEL {a}3 {b}");
+      ask(shard, "INCR {a}3n; SAVE; INCR {a}3n; SAVE");
+
+      assertThat(ask(alone, "MULTI; INCR {a}1; EXEC")).isEqualTo("[:1]");
+      assertThat(ask(across, "MULTI; INCR {b}; EXEC")).isEqualTo("[:1]");
+      assertThat(call(failing, "MULTI; INCR {b}; EXEC").isNil()).isTrue();
+    }
+  }
+
   @Test
   void shardsExecuteTheirPartsSeparatelyIfAtomicityIsOff() throws IOException {
     try (Wire client = connect(1);

@@ -19,11 +19,10 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
 
   private static final Set<String> SCANS = Set.of("scan", "hscan", "sscan", "zscan");
   private static final Set<String> EXPIRES = Set.of("expire", "pexpire", "hexpire", "hpexpire");
-  
+
   private static final Set<String> EMPTY = Set.of("0", "-1", "-2");
   private static final Set<String> LAST_COUNTS = Set.of("WEIGHTS", "FROMLONLAT", "FROMMEMBER");
   private static final Set<String> ONLY_ONCE = Set.of("BIT", "BYTE", "BYLEX", "BYSCORE", "REV");
-  
 
   private static final String WORDS_FIRST =
       "words are checked before keys are looked at: a fault beside a missing key or script, or a"
@@ -31,7 +30,6 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
 
   private static final List<Reviewed> ALL =
       List.of(
-          
           parts(WORDS_FIRST, e -> isFaultBesideMissingKey(e) && stores(e)),
           same(WORDS_FIRST, Reviewed::isFaultBesideMissingKey),
           parts(
@@ -119,7 +117,6 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
                   SCANS.contains(e.command())
                       && e.ours().text().equals("ERR invalid cursor")
                       && !e.word(e.command().equals("scan") ? 1 : 2).matches("[0-9]+")),
-          
           same(
               "BITFIELD_RO: any word that is not GET gets one error",
               e ->
@@ -364,5 +361,4 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
     return reply.children().stream()
         .allMatch(child -> isNothing(child) || child.text().equals("0"));
   }
-
 }

@@ -7,14 +7,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.regex.Pattern;
 
 /// Writes a stream of requests from a seed.
 final class StreamWriter {
   private static final List<Syntax> NO_FAMILY = List.of();
 
-  /// Commands that record when a consumer was last seen.
-  private static final Pattern SEES_CONSUMER = Pattern.compile("(?i)x(readgroup|claim|autoclaim)");
 
   /// Random answers, and the question for all there is to choose from.
   private static List<String> choices(String command, String key) {
@@ -70,24 +67,7 @@ final class StreamWriter {
         steps.add(random.nextInt(10) == 0 ? scripted(syntax, from) : step(syntax));
       }
     }
-    return withoutWatchedConsumers(steps);
-  }
-
-  /// A new seen-time is a write for Trivet's WATCH, so the result of EXEC would depend on whether a
-  /// millisecond has passed. In a stream that uses WATCH, such commands follow an UNWATCH.
-  private static List<Step> withoutWatchedConsumers(List<Step> steps) {
-    List<Step> result = new ArrayList<>();
-    boolean hasWatched = false;
-    for (Step step : steps) {
-      List<List<String>> requests = new ArrayList<>(step.requests());
-      List<String> words = requests.stream().flatMap(List::stream).toList();
-      if (hasWatched && words.stream().anyMatch(SEES_CONSUMER.asMatchPredicate())) {
-        requests.addFirst(List.of("UNWATCH"));
-      }
-      hasWatched |= words.stream().anyMatch("WATCH"::equalsIgnoreCase);
-      result.add(new Step(requests));
-    }
-    return result;
+    return steps;
   }
 
   private List<Syntax> favourites() {
@@ -175,7 +155,7 @@ final class StreamWriter {
       case "bitfield" -> Step.of(withOverflowModes(request));
       case "randomkey" -> new Step(List.of(choices(command, key), request));
       // A watched key that is again as it was counts as unchanged with us.
-      case "flushdb", "flushall", "swapdb" -> new Step(List.of(List.of("UNWATCH"), request));
+      case "swapdb" -> new Step(List.of(List.of("UNWATCH"), request));
       default -> isByLex(request) ? byLex(request) : Step.of(request);
     };
   }

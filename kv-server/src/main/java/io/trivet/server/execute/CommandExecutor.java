@@ -21,7 +21,6 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Session;
 import io.trivet.server.tracking.Tracker;
-import io.trivet.storage.txn.AccessClocks;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ScanLimitException;
 import io.trivet.storage.value.Bytes;
@@ -67,7 +66,7 @@ public final class CommandExecutor {
   /// Executes GET or SET in place, for a client that tracks no keys; see [NativeHandler#execute].
   static boolean executeInPlace(
       OwnedTxn txn, Session session, NativeHandler handler, Request request, int slot) {
-    AccessClocks.update(txn, !session.caller().keepsAccessClock());
+    txn.touchAccessClock(!session.caller().keepsAccessClock());
     return handler.execute(request, slot, txn, session.outbox().open(), session.protocol());
   }
 
@@ -138,7 +137,7 @@ public final class CommandExecutor {
   private static void apply(OwnedTxn txn, Caller caller, Call call) {
     CommandSpec spec = call.spec();
     txn.useDatabase(call.databaseIndex());
-    AccessClocks.update(txn, !caller.keepsAccessClock() || spec.has(CommandFlag.ALWAYS_TOUCHES));
+    txn.touchAccessClock(!caller.keepsAccessClock() || spec.has(CommandFlag.ALWAYS_TOUCHES));
     txn.raiseMisses(spec.readsKeys());
     boolean adds = spec.has(CommandFlag.DENY_OOM);
     txn.heap().growth().beginCommand(adds ? CommandTraits.frameBytes(call.request()) : 0);

@@ -15,6 +15,7 @@ import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.Libraries;
 import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.txn.Watches;
 import io.trivet.storage.value.Bytes;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -79,22 +80,15 @@ public final class QueueExecution {
 
   /// A key as it is now, for WATCH; its slot is locked and nothing is left to commit.
   public Transaction.Watched watched(int database, Bytes key, int epoch, OwnedTxn txn) {
+    long sequence = services.endOfLog();
     return new Transaction.Watched(
-        database, key, txn.space(), version(key, txn), services.endOfLog(), epoch);
+        database, key, txn.space(), Watches.watch(txn, key, sequence), sequence, epoch);
   }
 
-  /// Whether the key is not what it was at WATCH. One that was absent, and is, may have come and
-  /// gone: then it was deleted after WATCH.
+  /// Whether a key of the transaction's database has changed since WATCH.
   public static boolean isChanged(Transaction.Watched watched, OwnedTxn txn) {
-    long version = version(watched.key(), txn);
-    return version != watched.version()
-        || (version != Transaction.Watched.ABSENT && txn.space() != watched.space())
-        || (version == Transaction.Watched.ABSENT
-            && txn.version(watched.key()) > watched.sequence());
-  }
-
-  private static long version(Bytes key, OwnedTxn txn) {
-    return txn.encoding(key) == null ? Transaction.Watched.ABSENT : txn.version(key);
+    return Watches.isChanged(
+        txn, watched.key(), watched.space(), watched.version(), watched.sequence());
   }
 
   /// Locks and executes a queue without scripts.

@@ -4,10 +4,13 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.crossshard.protocol.Watch;
 import io.trivet.server.resp.Request;
+import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.value.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -25,7 +28,7 @@ public final class Transaction {
   private static final int WORD_BYTES = 8;
 
   /// The same of a watched key.
-  private static final int WATCHED_BYTES = 120;
+  private static final int WATCHED_BYTES = 180;
 
   /// The lists keep their capacity for the next transaction up to this length.
   private static final int KEPT_ELEMENTS = 256;
@@ -46,13 +49,11 @@ public final class Transaction {
   /// A key as it was at WATCH.
   ///
   /// @param space that the database had: one frame gives its version to keys of several
-  /// @param version of the key, or [#ABSENT]
+  /// @param version of the key, or `Watches.ABSENT`
   /// @param sequence up to where the log had come
   /// @param epoch of the primary, if it takes part in transactions across shards; else 0
   public record Watched(
       int databaseIndex, Bytes key, int space, long version, long sequence, int epoch) {
-    /// There was no such key, or its time had come.
-    public static final long ABSENT = -1;
 
     /// The length of [Watch#state]: space u32, version i64 and sequence u64, big-endian.
     /// Persistent: never change, never reuse.
@@ -76,6 +77,7 @@ public final class Transaction {
   private final Runnable whenWatchesChange;
   private List<Queued> queued = new ArrayList<>(0);
   private List<Watched> watched = new ArrayList<>(0);
+  private Set<DatabaseKey> watchedNames = Set.of();
   private @Nullable Runnable endElsewhere;
   private @Nullable Runnable onReturn; // null unless it is lent
   private boolean isWatchLost;
@@ -204,7 +206,14 @@ public final class Transaction {
     return hasRemoteWatches;
   }
 
+  /// Only the first WATCH of a key counts, so a client that never sends UNWATCH does not grow.
   private void add(Watched key) {
+    if (watched.isEmpty()) {
+      watchedNames = new HashSet<>();
+    }
+    if (!watchedNames.add(new DatabaseKey(key.databaseIndex(), key.key()))) {
+      return;
+    }
     watched.add(key);
     long bytes = watchedBytes + WATCHED_BYTES + key.key().length();
     watchedBytes = bytes;
@@ -274,6 +283,7 @@ public final class Transaction {
 
   public void unwatch() {
     watched = emptied(watched);
+    watchedNames = Set.of();
     watchedBytes = 0;
     if (watchedCount > 0) {
       watchedCount = 0;

@@ -79,7 +79,8 @@ final class StreamWaitTest {
     assertThat(consumer.take()).startsWith("-NOGROUP");
   }
 
-  @Test void aReaderOfAStandbyLooksAgainByItself() {
+  @Test
+  void aReaderOfAStandbyLooksAgainByItself() {
     node.mayWrite(false);
     NodeClient reader = waiting("XREAD BLOCK 100 STREAMS s $");
     Object first = reader.session().blockedCall();

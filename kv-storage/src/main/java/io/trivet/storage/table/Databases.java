@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Invariants: a living space belongs to one database; space numbers are never reused.
 public final class Databases {
 
+  private final WatchedKeys watchedKeys = new WatchedKeys();
   private final int count;
   private volatile Space[] byNumber; // more than the count, if a primary has more
   private boolean[] placed;
@@ -216,6 +217,11 @@ public final class Databases {
     placeAll(numbered);
     version = 0;
     spaces.values().forEach(Space::forgetAssignment);
+  }
+
+  /// The watched keys of all numbered databases, which outlast their spaces.
+  public WatchedKeys watchedKeys() {
+    return watchedKeys;
   }
 
   /// Whether the database was ever given a space.

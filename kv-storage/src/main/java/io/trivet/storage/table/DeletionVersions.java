@@ -4,10 +4,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 /// Stands in for tombstones under `persistence none`: an upper bound of the version with which a
 /// key was deleted. A reply that shows the key's absence waits until that is committed (I21), and
-/// WATCH compares it.
-///
-/// Keys share cells by their hash, so a deletion may also abort a transaction that watches another
-/// absent key, with a chance of 1 in 65,536.
+/// WATCH compares it if `WatchedKeys` has no record. Keys share cells by their hash.
 ///
 /// Threads: any.
 public final class DeletionVersions {

@@ -10,6 +10,7 @@ import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.DeletionVersions;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
+import io.trivet.storage.table.Space;
 import io.trivet.storage.table.StringChunks;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
@@ -38,6 +39,7 @@ public final class Entry implements FrameKey {
   private int cell;
   private int layoutSeen;
   private int numberInFrame;
+  private int signalledDatabase;
   private boolean changed;
   private boolean valueChanged;
   private boolean missed;
@@ -66,6 +68,7 @@ public final class Entry implements FrameKey {
     keyLength = length;
     hash = keyHash;
     numberInFrame = 0;
+    signalledDatabase = Space.NONE;
     changed = false;
     valueChanged = false;
     missed = false;
@@ -227,6 +230,16 @@ public final class Entry implements FrameKey {
 
   boolean isReadSinceChange() {
     return isReadSinceChange;
+  }
+
+  /// Notes a change for [Watches]: a creation, a deletion, or one of a stream's content or expiry.
+  void signalWatches() {
+    signalledDatabase = table.space().database();
+  }
+
+  /// Its database at the last [#signalWatches], even if that was flushed since; else negative.
+  int signalledDatabase() {
+    return signalledDatabase;
   }
 
   private void noteChange() {
@@ -706,6 +719,9 @@ public final class Entry implements FrameKey {
   private void count(RecordKind kind, long expiresAtMs) {
     boolean live = isLive();
     int liveAfter = kind == RecordKind.TOMBSTONE ? 0 : 1;
+    if (liveAfter != (live ? 1 : 0) || kind.type() == ValueType.STREAM) {
+      signalWatches();
+    }
     if (liveAfter != (live ? 1 : 0)) {
       table.addLiveKeys(liveAfter - (live ? 1 : 0));
       if (record != 0) {

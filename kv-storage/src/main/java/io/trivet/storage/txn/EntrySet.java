@@ -2,6 +2,7 @@ package io.trivet.storage.txn;
 
 import io.trivet.storage.table.KeyCounts;
 import io.trivet.storage.table.SlotTable;
+import io.trivet.storage.table.WatchedKeys;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -102,11 +103,12 @@ final class EntrySet implements KeyCounts.Tables {
   }
 
   /// Gives those that were changed the sequence of their frame.
-  void stamp(long sequence) {
+  void stamp(long sequence, WatchedKeys watched) {
     KeyCounts.publish(this);
     for (int i = 0; i < size; i++) {
       Entry entry = get(i);
       if (entry.isChanged()) {
+        Watches.changed(watched, entry, sequence);
         entry.stamp(sequence);
       }
     }

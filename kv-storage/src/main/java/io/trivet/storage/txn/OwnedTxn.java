@@ -114,6 +114,11 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
     inspect();
   }
 
+  /// Sets whether the next command updates the LRU and LFU clocks.
+  public void touchAccessClock(boolean isTrue) {
+    touchesAccessClock = isTrue;
+  }
+
   /// It works for a client that tracks keys, which keeps those that are looked at next, or does
   /// not.
   public void readFor(KeyReader client, boolean isKept) {
@@ -232,7 +237,7 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
     if (listener != null) {
       reads.tell(listener, entries, databases.isFlushed(), Math.max(observedSequence, sequence));
     }
-    entries.stamp(sequence);
+    entries.stamp(sequence, keyspace().databases().watchedKeys());
     databases.stamp(sequence);
     observe(sequence);
     events.tell(observedSequence);

@@ -56,6 +56,9 @@ public final class StreamEditor {
     long heapBytes = value.heapBytes();
     int rowCount = value.rowCount();
     Runnable undo = value.apply(change);
+    if (change.changesEntries()) {
+      entry.signalWatches();
+    }
     entry.valueChanged();
     if (txn.changes().mustFollow(entry)) {
       long rows =

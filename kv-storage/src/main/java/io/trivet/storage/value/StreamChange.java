@@ -6,6 +6,14 @@ import java.util.List;
 /// or consumer which is not there changes nothing, since a replay may meet less than the whole.
 public sealed interface StreamChange {
 
+  /// False if it changes only consumer groups or producers, which WATCH ignores, as in Redis.
+  default boolean changesEntries() {
+    return this instanceof Append
+        || this instanceof Remove
+        || this instanceof Trim
+        || this instanceof PutHead;
+  }
+
   /// The entry is the last one.
   ///
   /// @param beginsBlock decided once, so that copies with other limits have the same blocks

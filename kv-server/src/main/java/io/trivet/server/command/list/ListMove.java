@@ -69,7 +69,9 @@ public final class ListMove {
           .arguments(SOURCE, DESTINATION, FROM, TO, TIMEOUT)
           .acrossShards(
               new ShardStrategy.Compose(call -> compose(call, call.get(FROM), call.get(TO))))
-          .blockingHandler(new BlockingMove((call, txn) -> moveIfAny(call, txn, call.get(FROM), call.get(TO))), TIMEOUT,
+          .blockingHandler(
+              new BlockingMove((call, txn) -> moveIfAny(call, txn, call.get(FROM), call.get(TO))),
+              TIMEOUT,
               Reply.absentArray());
 
   public static final CommandSpec BRPOPLPUSH =
@@ -82,7 +84,9 @@ public final class ListMove {
               new ShardStrategy.Compose(call -> compose(call, ListEnd.RIGHT, ListEnd.LEFT)))
           .history("6.0.0", "Takes the timeout as a double.")
           .deprecated("6.2.0", "`BLMOVE` with the `RIGHT` and `LEFT` arguments")
-          .blockingHandler(new BlockingMove((call, txn) -> moveIfAny(call, txn, ListEnd.RIGHT, ListEnd.LEFT)), TIMEOUT,
+          .blockingHandler(
+              new BlockingMove((call, txn) -> moveIfAny(call, txn, ListEnd.RIGHT, ListEnd.LEFT)),
+              TIMEOUT,
               Reply.absentArray());
 
   /// Where it cannot wait, it answers a null string like LMOVE, and not a null array.
@@ -167,8 +171,7 @@ public final class ListMove {
         List.of(command("lindex", source, index), command("llen", destination)),
         found -> {
           if (!(WaitedKeys.ignoringType(call, found.getFirst()) instanceof Reply.Bulk element)) {
-            return new Composition.Done(
-                Reply.absent());
+            return new Composition.Done(Reply.absent());
           }
           Composition.requireSuccess(found.getLast());
           return new Composition.Write(

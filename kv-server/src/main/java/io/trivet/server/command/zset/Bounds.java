@@ -21,7 +21,8 @@ import java.util.regex.Pattern;
 /// ```
 final class Bounds {
 
-  private static final Pattern DECIMAL = Pattern.compile("[+-]?(\\d++(\\.\\d*+)?|\\.\\d++)([eE][+-]?\\d++)?");
+  private static final Pattern DECIMAL =
+      Pattern.compile("[+-]?(\\d++(\\.\\d*+)?|\\.\\d++)([eE][+-]?\\d++)?");
 
   private Bounds() {}
 
@@ -56,7 +57,8 @@ final class Bounds {
     if (!Double.isNaN(score)) {
       return score;
     }
-    String number = new String(text.array(), from, text.length() - from, StandardCharsets.ISO_8859_1);
+    String number =
+        new String(text.array(), from, text.length() - from, StandardCharsets.ISO_8859_1);
     return DECIMAL.matcher(number).matches() ? Double.parseDouble(number) : Double.NaN;
   }
 
