@@ -263,7 +263,7 @@ final class CrossShardScriptsTest {
           .isEqualTo("0");
       WireReply push = client.read();
       assertThat(push.children().getFirst().text()).isEqualTo("invalidate");
-      assertThat(push.children().getLast().type()).isEqualTo('_');
+      assertThat(push.children().getLast().text()).isEqualTo("[\"{a}n\"]");
     }
   }
 

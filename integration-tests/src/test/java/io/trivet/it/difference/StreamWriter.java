@@ -12,7 +12,6 @@ import java.util.SplittableRandom;
 final class StreamWriter {
   private static final List<Syntax> NO_FAMILY = List.of();
 
-
   /// Random answers, and the question for all there is to choose from.
   private static List<String> choices(String command, String key) {
     return switch (command) {

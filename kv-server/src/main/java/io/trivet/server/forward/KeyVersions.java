@@ -8,6 +8,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.session.CrossShardPrefix;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
+import io.trivet.server.tracking.Tracker;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.key.Slot;
@@ -81,9 +82,18 @@ final class KeyVersions {
   }
 
   /// Has the private lanes of a client that tracks keys read them, so that their next changes are
-  /// reported. A lane that fails invalidates the client's whole cache.
-  void track(List<Bytes> keys, Runnable next) {
-    askEach(keys, lanes.cluster().facts(), own -> request(EXISTS, own), _ -> next.run());
+  /// reported. If a shard answers with an error, the keys are invalidated instead.
+  void track(List<Bytes> keys, Tracker tracker, Runnable next) {
+    askEach(
+        keys,
+        lanes.cluster().facts(),
+        own -> request(EXISTS, own),
+        answers -> {
+          if (answers.stream().anyMatch(each -> each.reply().isError())) {
+            tracker.pass(keys);
+          }
+          next.run();
+        });
   }
 
   /// Runs `next` when no prepared transaction holds the keys. The invalidations of their writes

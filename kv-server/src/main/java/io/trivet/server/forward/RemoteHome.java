@@ -4,11 +4,13 @@ import io.netty.buffer.ByteBuf;
 import io.trivet.server.acl.OnBehalf;
 import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.BlockingHandler;
-import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.crossshard.call.PipelineBatch;
 import io.trivet.server.crossshard.call.SplitQueue;
+import io.trivet.server.crossshard.call.UntrackedKeys;
 import io.trivet.server.execute.Client;
+import io.trivet.server.execute.CommandTraits;
 import io.trivet.server.execute.RequestState;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
@@ -58,8 +60,9 @@ final class RemoteHome {
   /// @param request owns its arguments
   RequestState command(ShardFacts home, CommandSpec spec, Request request) {
     List<Transaction.Queued> commands = List.of(new Transaction.Queued(spec, request));
-    if (spec.handler() instanceof BlockingHandler) {
-      return ownLane.awaitAtHome(home, spec.parse(request), reply -> answer(commands, reply));
+    if (spec.handler() instanceof BlockingHandler handler
+        && !isTrackedAtOnce(spec, handler, request)) {
+      return await(home, commands);
     }
     boolean callsOthers = spec.categories().contains(AclCategory.SCRIPTING);
     Request sent =
@@ -74,6 +77,34 @@ final class RemoteHome {
               .need(needed);
         });
     return RequestState.WAITING;
+  }
+
+  /// Whether this is a tracking client's XREAD without BLOCK.
+  private boolean isTrackedAtOnce(CommandSpec spec, BlockingHandler handler, Request request) {
+    return pending.tracked() != null
+        && CommandTraits.isTracked(spec)
+        && handler.timeoutMs().applyAsLong(spec.parse(request)) == BlockingHandler.NOT_AT_ALL;
+  }
+
+  /// Tracking the keys first would hold the client's invalidations back for the whole wait. They
+  /// are invalidated with the reply instead.
+  private RequestState await(ShardFacts home, List<Transaction.Queued> commands) {
+    Transaction.Queued command = commands.getFirst();
+    Tracker tracker = client.session().tracker();
+    List<Bytes> read =
+        tracker != null && tracker.notesReads()
+            ? keys(commands, CommandTraits::isTracked)
+            : List.of();
+    return ownLane.awaitAtHome(
+        home,
+        command.spec().parse(command.request()),
+        reply -> {
+          if (tracker != null && !read.isEmpty()) {
+            pending.keepPlace();
+            tracker.pass(read);
+          }
+          answer(commands, reply);
+        });
   }
 
   private void replied(Lane lane, List<Transaction.Queued> commands, WholeReply reply) {
@@ -97,6 +128,10 @@ final class RemoteHome {
         forHome.queued(),
         () -> {
           Lane lane = pending.lane(home);
+          TrackedLanes tracked = pending.tracked();
+          if (tracked != null) {
+            tracked.passCaching(lane);
+          }
           pending.askHome(lane, forHome, sent, needed, reply -> executed(lane, queue, exec, reply));
           session.transaction().lend(); // the session's part runs even if the client leaves
         });
@@ -118,6 +153,7 @@ final class RemoteHome {
       pending.routeAgain(exec);
       return;
     }
+    boolean isWatchFailed = reply.isNull();
     boolean isCommitted = reply.isArray() && !reply.isNull();
     if (reply.isInDoubt() && queue.selectsDatabase()) {
       reply.release();
@@ -128,7 +164,7 @@ final class RemoteHome {
     boolean isFinished = !isCommitted || queue.usesOnlyData() || !session.inTransaction();
     ByteBuf bytes = isFinished ? reply.bytes() : finish(queue, reply); // a client may have left
     session.transaction().close();
-    answer(queue.forHome(), bytes);
+    answer(isWatchFailed ? List.of() : queue.forHome(), bytes);
     session.deliverPublications();
   }
 
@@ -191,13 +227,28 @@ final class RemoteHome {
     return out;
   }
 
+  /// Has the keys tracked that the commands may read. Home still needs the client's CLIENT CACHING
+  /// afterwards, for keys that are not named or are read after a write.
   private void afterTracking(List<Transaction.Queued> commands, Runnable send) {
-    if (pending.tracked() == null) {
+    Tracker tracker = client.session().tracker();
+    pending.keepPlace();
+    if (tracker == null || pending.tracked() == null || !tracker.notesReads()) {
       send.run();
-    } else {
-      pending.keepPlace();
-      versions.track(keys(commands, spec -> spec.has(CommandFlag.READONLY)), send);
+      return;
     }
+    boolean isCachingGiven = tracker.isCachingGiven();
+    versions.track(
+        keys(
+            commands,
+            spec -> CommandTraits.isTracked(spec) || spec.handler() instanceof ScriptHandler),
+        tracker,
+        () -> {
+          if (isCachingGiven) {
+            tracker.giveCaching();
+          }
+          send.run();
+          tracker.answered(false);
+        });
   }
 
   private void answer(List<Transaction.Queued> commands, ByteBuf reply) {
@@ -207,18 +258,10 @@ final class RemoteHome {
       return;
     }
     pending.keepPlace();
-    if (commands.stream().map(Transaction.Queued::spec).anyMatch(RemoteHome::voidsCache)) {
+    if (commands.stream().map(Transaction.Queued::spec).anyMatch(UntrackedKeys::changesDatabases)) {
       tracker.pass(null);
     }
     versions.awaitFinish(keys(commands, CommandSpec::mayWrite), () -> pending.answer(reply));
-  }
-
-  /// Whether a command changes keys that it does not name, as FLUSHALL does, or reads keys long
-  /// after they could be tracked. Home does the same for scripts.
-  private static boolean voidsCache(CommandSpec spec) {
-    return spec.has(CommandFlag.WRITE)
-        ? !spec.hasKeys()
-        : spec.handler() instanceof BlockingHandler;
   }
 
   private static List<Bytes> keys(

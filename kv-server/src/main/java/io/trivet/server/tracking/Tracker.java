@@ -140,7 +140,15 @@ public final class Tracker implements KeyReader {
     isCachingGiven &= keepsCaching;
   }
 
-  private boolean notesReads() {
+  /// Whether the client may need an invalidation of a key that it changes itself.
+  public boolean wantsOwnWrite(Bytes key) {
+    Bytes prefix = prefixes.contains(Bytes.EMPTY) ? Bytes.EMPTY : prefixes.floor(key);
+    return !options.isNoLoop()
+        && (prefixes.isEmpty() || (prefix != null && TrackingTable.begins(key, prefix)));
+  }
+
+  /// Whether the keys that the present command reads are tracked.
+  public boolean notesReads() {
     return switch (options.mode()) {
       case DEFAULT -> true;
       case OPTIN -> isCachingGiven;

@@ -22,10 +22,10 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.thread.RootTask;
-import io.trivet.server.tracking.Tracker;
 import io.trivet.server.view.ServerAccess;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -124,6 +124,7 @@ final class CrossShardCall {
 
   void start() {
     ReceivedRequest received = received();
+    noteUntracked();
     if (queue != null) {
       session.transaction().lend();
     }
@@ -137,6 +138,19 @@ final class CrossShardCall {
     Consumer<Answer> answered = answer -> client.onLoop(RootTask.of(() -> homeAnswered(answer)));
     home.execute(_ ->
         command = coordinator.of(home, server).start(received, scripts, memory, receipt, answered));
+  }
+
+  /// A request that has turned out only here to need coordination has had no keys tracked.
+  private void noteUntracked() {
+    UntrackedKeys untracked = scripts.untracked;
+    if (untracked == null || session.identity().isCrossShard()) {
+      return;
+    }
+    if (queue == null) {
+      untracked.add(spec, request, Set.of());
+    } else {
+      queue.forHome().forEach(each -> untracked.add(each.spec(), each.request(), Set.of()));
+    }
   }
 
   private ReceivedRequest received() {
@@ -284,9 +298,8 @@ final class CrossShardCall {
       return;
     }
     session.reply(reply, 0);
-    Tracker tracker = session.tracker();
-    if (tracker != null && scripts.hasBegun()) {
-      tracker.pass(null); // steps track nothing, and a script's keys were not known in advance
+    if (scripts.untracked != null) {
+      scripts.untracked.invalidate();
     }
     services.observer().answered(spec, session, request);
     if (isWithdrawn && session.isOtherNode()) {

@@ -32,6 +32,7 @@ import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -59,6 +60,10 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   private final List<Runnable> untold = new ArrayList<>();
   private @Nullable Script script;
   private List<Bytes> keys = List.of();
+
+  /// The same keys, if the client tracks keys.
+  private Set<Bytes> named = Set.of();
+
   private boolean hasRound;
   private long meteredBytes;
 
@@ -143,6 +148,7 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   public Reply run(Script found, List<Bytes> declared, List<Bytes> arguments) {
     script = found;
     keys = declared;
+    named = owner.untracked == null ? Set.of() : Set.copyOf(declared);
     killSwitch.arm(found);
     while (true) {
       select(call.databaseIndex());
@@ -201,6 +207,10 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
     Command command = new Command(session.databaseIndex(), spec, request);
     Reply reply;
     if (spec.usesKeyspace()) {
+      UntrackedKeys untracked = owner.untracked;
+      if (untracked != null) {
+        change(() -> untracked.add(spec, request, named));
+      }
       reply = log.call(command, site(spec, request));
     } else if (spec.selectsDatabase()) {
       reply = executeHere(command, caller);

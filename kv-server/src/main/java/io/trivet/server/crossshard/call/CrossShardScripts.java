@@ -7,6 +7,7 @@ import io.trivet.server.execute.ExecutionServices;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.script.ScriptThreads;
 import io.trivet.server.session.Session;
+import io.trivet.server.tracking.Tracker;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.txn.Draws;
 import java.util.Objects;
@@ -26,6 +27,10 @@ final class CrossShardScripts implements HomeScripts {
   final Session session;
   final ServerAccess server;
   final Executor shardThread;
+
+  /// Null unless the client tracks keys.
+  final @Nullable UntrackedKeys untracked;
+
   private final int database;
   private final long seed;
   private ScriptThreads.@Nullable Lease lease;
@@ -42,6 +47,8 @@ final class CrossShardScripts implements HomeScripts {
     this.session = session;
     this.server = session.server();
     this.shardThread = shardThread;
+    Tracker tracker = session.tracker();
+    this.untracked = tracker == null ? null : new UntrackedKeys(session, tracker);
     this.database = session.databaseIndex();
     this.seed = seed;
   }
@@ -85,11 +92,6 @@ final class CrossShardScripts implements HomeScripts {
       running = script;
       Objects.requireNonNull(lease).execute(() -> script.run(done, failed));
     }
-  }
-
-  /// Whether the request has any script.
-  synchronized boolean hasBegun() {
-    return lease != null;
   }
 
   /// Runs a change of the session on a script's thread.
