@@ -72,8 +72,8 @@ final class ClientsTest {
   @Test
   void watchedKeysCountAmongWhatAClientTakes() {
     NodeClient other = node.connect();
-    other.ask("WATCH", "k", "k");
-    assertThat(facts(other).memory().queuedBytes()).isBetween(200L, 300L);
+    other.ask("WATCH", "k", "l", "k");
+    assertThat(facts(other).memory().queuedBytes()).isBetween(300L, 400L);
     other.ask("UNWATCH");
     assertThat(facts(other).memory().queuedBytes()).isZero();
   }
