@@ -4,6 +4,7 @@ import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.EntryHandler;
 import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.KeyFlag;
 import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.resp.Request;
 
@@ -28,6 +29,12 @@ public final class CommandTraits {
   /// Whether CLIENT TRACKING remembers the keys of a command.
   public static boolean isTracked(CommandSpec spec) {
     return spec.readsKeys() && spec.has(CommandFlag.READONLY);
+  }
+
+  /// The same for one request: SET without GET or a comparison only overwrites its key.
+  public static boolean needsValues(CommandSpec spec, Request request) {
+    return needsValues(spec)
+        && (spec.keyFlagBits(request, KeyFlag.VARIABLE_FLAGS.bit()) & KeyFlag.OW.bit()) == 0;
   }
 
   /// Whether a command sends a message to subscribers.

@@ -38,7 +38,8 @@ public final class QueuedKeys {
       if (spec.handler() instanceof EntryHandler.OfExpiry) {
         locks.addForExpiry(numberNow(database), request.word(positions.word(0)));
       } else {
-        locks.add(request, positions, numberNow(database), CommandTraits.needsValues(spec));
+        locks.add(
+            request, positions, numberNow(database), CommandTraits.needsValues(spec, request));
       }
     }
     int word = spec.databaseWord(request);

@@ -68,7 +68,11 @@ public final class Scratch {
       if (positions.count() == 1) {
         locks.addSlot(KeySlot.of(call.request(), positions.word(0)));
       } else {
-        locks.add(call.request(), positions, txn.database(), CommandTraits.needsValues(spec));
+        locks.add(
+            call.request(),
+            positions,
+            txn.database(),
+            CommandTraits.needsValues(spec, call.request()));
       }
     }
     return locks;
