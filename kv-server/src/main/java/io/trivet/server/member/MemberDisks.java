@@ -31,6 +31,9 @@ public interface MemberDisks extends GroupDisks {
   void start(Storage storage, LongSupplier committedSequence, BooleanSupplier mayWrite)
       throws IOException;
 
+  /// The storage is about to close cleanly: saves what only speeds up the next run.
+  default void saveHints(Storage storage) {}
+
   /// Starts the scrub, which runs until it is closed.
   void start(CopyUpkeep upkeep);
 

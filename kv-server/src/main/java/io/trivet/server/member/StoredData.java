@@ -218,6 +218,7 @@ final class StoredData implements NodeData {
     snapshots.close();
     workers.close();
     if (withCheckpoint) {
+      disks.saveHints(storage);
       storage.close(LAST_CHECKPOINT_MS);
     } else {
       storage.close();

@@ -14,6 +14,7 @@ import io.trivet.server.member.MemberDisks;
 import io.trivet.storage.disk.DirectoryLockedException;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.member.AccessHistoryFile;
 import io.trivet.storage.member.CorruptCopy;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
@@ -92,6 +93,11 @@ record MemberDirectory(Config config, Clock clock, ThreadFactory threads) implem
   public void start(Storage storage, LongSupplier committedSequence, BooleanSupplier mayWrite)
       throws IOException {
     storage.start(committedSequence, mayWrite, threads);
+  }
+
+  @Override
+  public void saveHints(Storage storage) {
+    AccessHistoryFile.save(path(), storage, clock.wallMs());
   }
 
   @Override

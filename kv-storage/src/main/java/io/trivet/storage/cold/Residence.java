@@ -460,7 +460,7 @@ public final class Residence {
     } else {
       record = string.takeFor(table);
     }
-    RecordDescriptor.access(record, keyspace.accessClock().fresh(nowMs));
+    RecordDescriptor.access(record, keyspace.accessClock().loaded(table.space().id(), hash, nowMs));
     if (string != null) {
       Invariant.check(length == 0, "a string in two places", length, keyLength);
     } else {

@@ -20,6 +20,7 @@ public final class AccessClock {
   private volatile boolean countsFrequency;
   private volatile int logFactor = 10;
   private volatile int decayMinutes = 1;
+  private volatile AccessHistory history = AccessHistory.NONE;
 
   /// Counts how often (LFU) instead of how recently (LRU) entries are used.
   public void countFrequency(boolean on, int factor, int decay) {
@@ -30,6 +31,22 @@ public final class AccessClock {
 
   public boolean countsFrequency() {
     return countsFrequency;
+  }
+
+  /// Sets [#history()].
+  public void history(AccessHistory previousRun) {
+    history = previousRun;
+  }
+
+  /// What is known of the use of keys that are only on disk.
+  public AccessHistory history() {
+    return history;
+  }
+
+  /// The bits of an entry that is loaded from disk: those of the previous run, or fresh ones.
+  public int loaded(int space, long hash, long nowMs) {
+    int access = history.isStale(nowMs) ? AccessHistory.UNKNOWN : history.find(this, space, hash);
+    return access == AccessHistory.UNKNOWN ? fresh(nowMs) : access;
   }
 
   /// The bits of a new entry.

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 /// ```
 ///  DIR/LOCK         held while the directory is in use
 ///  DIR/node.*       who the node is (not storage's business)
+///  DIR/access-history  a cache's hot keys, from a shutdown to the next start (AccessHistoryFile)
 ///  DIR/wal/         the log's segments and epoch table
 ///  DIR/checkpoint/  the store of the checkpoint
 ///  DIR/incoming/    what has come of an image of another node's data (ImageInstall)

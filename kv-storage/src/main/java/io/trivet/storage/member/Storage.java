@@ -194,6 +194,7 @@ public final class Storage implements AutoCloseable {
               loaders,
               signals,
               new StartRoom(memory, options.maxMemoryBytes(), random));
+      AccessHistoryFile.load(directory.path(), recovery.keyspace(), clock.wallMs());
       ReadPool standbyLoaders = loaders("standby-load", options, clock);
       Storage storage =
           new Storage(

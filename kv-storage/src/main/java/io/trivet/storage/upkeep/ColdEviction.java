@@ -2,6 +2,9 @@ package io.trivet.storage.upkeep;
 
 import io.trivet.storage.cold.CacheWalk;
 import io.trivet.storage.cold.CacheWalk.Stored;
+import io.trivet.storage.key.KeyHash;
+import io.trivet.storage.keyspace.AccessClock;
+import io.trivet.storage.keyspace.AccessHistory;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
@@ -110,6 +113,7 @@ final class ColdEviction {
     EvictionPolicy policy = evictor.policy();
     if (source.coldKeys(policy) <= 0) {
       allowance.forgetShrinking();
+      keyspace.accessClock().history(AccessHistory.NONE);
       walk = null;
       return false;
     }
@@ -130,7 +134,11 @@ final class ColdEviction {
   private void begin(long nowMs, long nowNs) {
     isActive = true;
     hasWarned = false;
-    usedAtMs = nowMs - UNUSED_MS;
+    AccessClock access = keyspace.accessClock();
+    if (access.history().isStale(nowMs)) {
+      access.history(AccessHistory.NONE);
+    }
+    usedAtMs = access.history().oldestUseMs(nowMs) - UNUSED_MS;
     restUntilNs = nowNs;
     reservedBytes = 0;
   }
@@ -207,7 +215,7 @@ final class ColdEviction {
     if (!deletions.mayAddTombstone(muchBytes())) {
       return false;
     }
-    Victim earlier = expiringBefore(key, random, nowMs);
+    Victim earlier = victimBefore(key, random, nowMs);
     if (earlier == null) {
       pass.loadEntry(key, usedAtMs);
       shrink(victim(key), nowMs);
@@ -231,13 +239,22 @@ final class ColdEviction {
     return Math.max(LEAST_MUCH_BYTES, evictor.limitBytes() >> MUCH_SHIFT);
   }
 
-  /// Under `volatile-ttl` a key in memory goes first if it expires earlier, and leaves its room.
-  private @Nullable Victim expiringBefore(Stored key, RandomGenerator random, long nowMs) {
-    if (evictor.policy() != EvictionPolicy.VOLATILE_TTL) {
-      return null;
+  /// A key in memory goes first, and leaves its room, if the policy prefers it: by its expiry, or
+  /// by the access history of the previous run.
+  private @Nullable Victim victimBefore(Stored key, RandomGenerator random, long nowMs) {
+    EvictionPolicy policy = evictor.policy();
+    if (policy == EvictionPolicy.VOLATILE_TTL) {
+      return source.before(-key.expiresAtMs(), policy, evictor.samples(), random, nowMs);
     }
-    Victim best = source.next(EvictionPolicy.VOLATILE_TTL, evictor.samples(), random, nowMs, false);
-    return best != null && best.expiresAtMs() < key.expiresAtMs() ? best : null;
+    AccessClock accessClock = keyspace.accessClock();
+    int access =
+        accessClock
+            .history()
+            .find(accessClock, key.space(), KeyHash.of(key.key().array(), keyspace.hashSeed()));
+    return access == AccessHistory.UNKNOWN
+        ? null
+        : source.before(
+            accessClock.evictionRank(access, nowMs), policy, evictor.samples(), random, nowMs);
   }
 
   private Victim victim(Stored key) {

@@ -74,7 +74,7 @@ public final class Deletions {
     EVICTED,
     /// The key must move to disk, and cannot yet.
     DELAYED,
-    /// Memory is within its limits, or the WAL has no room.
+    /// Memory is within its limits, the WAL has no room, or a long script holds all candidates.
     DONE,
     /// The policy allows no key to go.
     STUCK
@@ -121,7 +121,8 @@ public final class Deletions {
     long flushedBytes = flushedBytes();
     long evictedKeys = keyspace.evictedKeys();
     Outcome outcome = evict(random, nowMs, flushedBytes);
-    boolean isFreeing = tombstones.bytes() + flushedBytes > 0;
+    boolean isFreeing =
+        tombstones.bytes() + flushedBytes > 0 || (outcome == Outcome.STUCK && isFlushPending());
     if (outcome == Outcome.DELAYED) {
       evictor.checkpointSoon();
     } else if (isFreeing && evictor.isAbove()) {
@@ -130,7 +131,11 @@ public final class Deletions {
     if (keyspace.evictedKeys() != evictedKeys) {
       activeMs = nowMs;
     }
-    boolean isHopeless = outcome == Outcome.STUCK && !isFreeing && evictor.policy().deletes();
+    boolean isHopeless =
+        outcome == Outcome.STUCK
+            && !isFreeing
+            && log.bypassedBytes() == 0
+            && evictor.policy().deletes();
     if (isHopeless) {
       long cooledKeys = keyspace.cooledKeys();
       evictor.makeRoomToRead(random, nowMs);
@@ -255,7 +260,9 @@ public final class Deletions {
   private Outcome evictBest(RandomGenerator random, long nowMs, boolean onlyCollections) {
     Victim victim = choose(random, nowMs, onlyCollections);
     if (victim == null) {
-      return Outcome.STUCK;
+      return !onlyCollections && source.hasCandidates(evictor.policy())
+          ? Outcome.DONE
+          : Outcome.STUCK;
     }
     if (allowance.permits(victim)) {
       if (delete(victim, nowMs)) {
@@ -293,8 +300,11 @@ public final class Deletions {
 
   /// What a crash has left of a flushed database goes only with the checkpoint after the next
   /// write, so nobody may wait for it.
+  private boolean isFlushPending() {
+    return log.appendedSequence() > redoSequence.getAsLong() && keyspace.hasFlushedKeys();
+  }
+
   private long flushedBytes() {
-    boolean isUnsaved = log.appendedSequence() > redoSequence.getAsLong();
-    return isUnsaved && evictor.isAbove() ? source.flushedBytes() : 0;
+    return evictor.isAbove() && isFlushPending() ? source.flushedBytes() : 0;
   }
 }

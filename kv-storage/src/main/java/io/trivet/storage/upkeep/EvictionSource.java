@@ -3,7 +3,9 @@ package io.trivet.storage.upkeep;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.RecordDescriptor;
+import io.trivet.storage.table.SlotLocks;
 import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.value.Bytes;
@@ -46,7 +48,8 @@ public final class EvictionSource {
     }
   }
 
-  /// The best of a sample, or null if the policy allows no key in memory to go.
+  /// The best of a sample, or null if no key in memory may go outside the slots of a long script.
+  /// The caller holds no slot.
   ///
   /// @param onlyCollections whether it must be a large collection
   public @Nullable Victim next(
@@ -57,19 +60,45 @@ public final class EvictionSource {
       boolean onlyCollections) {
     Sample sample = new Sample(policy, samples, random, nowMs, onlyCollections);
     int first = random.nextInt(Slot.COUNT);
+    gather(sample, first, false);
+    if (sample.best == null && hasCandidates(policy)) {
+      gather(sample, first, true);
+    }
+    return sample.best;
+  }
+
+  /// The best of a sample if its rank is higher than `rank`, else null. A rank is that of the
+  /// access clock, or the negated expiry.
+  @Nullable Victim before(
+      long rank, EvictionPolicy policy, int samples, RandomGenerator random, long nowMs) {
+    Sample sample = new Sample(policy, samples, random, nowMs, false);
+    gather(sample, random.nextInt(Slot.COUNT), true);
+    return sample.bestRank > rank ? sample.best : null;
+  }
+
+  /// @param isExhaustive whether it waits for locks and searches whole tables. With one hash tag,
+  ///   all keys are in one large table, which is locked most of the time
+  private void gather(Sample sample, int first, boolean isExhaustive) {
+    SlotLocks locks = keyspace.locks();
     for (int i = 0; i < Slot.COUNT && !sample.isComplete(); i++) {
       int slot = (first + i) & Slot.COUNT - 1;
-      if (keyspace.tables(slot).length > 0 && keyspace.locks().tryLock(slot)) {
+      if (keyspace.tables(slot).length > 0
+          && (isExhaustive ? locks.lockUnlessLasting(slot) : locks.tryLock(slot))) {
         try {
           for (SlotTable table : keyspace.tables(slot)) {
-            sample.add(table);
+            sample.add(table, isExhaustive);
           }
         } finally {
-          keyspace.locks().unlock(slot);
+          locks.unlock(slot);
         }
       }
     }
-    return sample.best;
+  }
+
+  /// Whether memory has a key that the policy may delete. Takes no lock.
+  boolean hasCandidates(EvictionPolicy policy) {
+    return policy.deletes()
+        && (policy.sparesLasting() ? sum(Space::expiringKeys) : keys() - coldKeys()) > 0;
   }
 
   /// The keys of all numbered databases, in memory or not.
@@ -158,7 +187,7 @@ public final class EvictionSource {
   private static long bytes(SlotTable table, long record) {
     long bytes = Native.blockBytes(RecordDescriptor.allocationBytes(record));
     if (!RecordDescriptor.isExpanded(record)) {
-      return bytes;
+      return bytes + (ColdString.is(record) ? ColdString.length(record) : 0);
     }
     CollectionValue value = value(table, record);
     return bytes + Math.max(value.residentBytes(), value.contentBytes());
@@ -199,16 +228,19 @@ public final class EvictionSource {
     }
 
     /// Compares keys of a table, whose slot is locked.
-    void add(SlotTable table) {
+    void add(SlotTable table, boolean isExhaustive) {
       boolean hasNone =
-          (policy.sparesLasting() ? table.expiringKeys() == 0 : table.used() == 0)
+          (policy.sparesLasting() ? table.expiringKeys() == 0 : table.used() == table.tombstones())
               || (onlyCollections && table.expanded().isEmpty());
       int database = hasNone ? -1 : table.space().database();
       if (database < 0) {
         return;
       }
       int first = random.nextInt(table.cellCount());
-      int cells = onlyCollections ? table.cellCount() : Math.min(CELLS_AT_ONCE, table.cellCount());
+      int cells =
+          onlyCollections || isExhaustive
+              ? table.cellCount()
+              : Math.min(CELLS_AT_ONCE, table.cellCount());
       long better = 0;
       for (int i = 0; i < cells && !isComplete(); ) {
         int count = 0;

@@ -43,7 +43,8 @@ public final class Evictor implements ReadRoom {
 
   private static final int READ_SLACK_SHIFT = 2;
 
-  /// A single command may bring half of what there may be: more would drive out all the rest.
+  /// A single command may bring half of what there may be: more would drive out all the rest. Under
+  /// the `allkeys-*` policies it may bring all of it.
   private static final int COMMAND_SHIFT = 1;
 
   /// Below this limit no command has room, whatever leaves memory: each counts with 4 KiB beside
@@ -249,7 +250,7 @@ public final class Evictor implements ReadRoom {
   public void await(long bytes, boolean isCollection, Consumer<@Nullable MemoryFullException> end) {
     if (hasRoom(bytes, isCollection)) {
       end.accept(null);
-    } else if (bytes > limitBytes() >> COMMAND_SHIFT
+    } else if (bytes > limitBytes() >> (policy.mayDelete(false) ? 0 : COMMAND_SHIFT)
         || (isCollection && bytes > memory.collectionBytes() >> COMMAND_SHIFT)) {
       end.accept(new MemoryFullException(bytes));
     } else {

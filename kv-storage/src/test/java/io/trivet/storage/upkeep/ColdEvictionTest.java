@@ -24,6 +24,7 @@ import java.util.function.IntToLongFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A cache of which some keys are only on disk.
@@ -71,6 +72,35 @@ class ColdEvictionTest {
     cache.idle();
     assertThat(present("key", 0, 2 * KEYS)).isEqualTo(size);
     assertThat(cache.evicted).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ALLKEYS_LRU, 1, 1000",
+    "ALLKEYS_LFU, 1, 1000",
+    "VOLATILE_LRU, 1, 50",
+    "ALLKEYS_LFU, 2, 1000"
+  })
+  void hotKeysOutliveTheOthersAfterARestart(EvictionPolicy policy, int shrinkage, int maxKeys)
+      throws IOException {
+    cache.configure(policy, LIMIT);
+    write("hot", KEYS / 10);
+    write("cold", KEYS * 8 / 10);
+    cache.turn(120_000);
+    for (int i = 0; i < 30; i++) {
+      present("hot", 0, KEYS / 10);
+    }
+    cache.turn(70_000);
+
+    cache =
+        cache
+            .restartWithHistory(LIMIT / shrinkage, maxKeys)
+            .restartWithHistory(LIMIT / shrinkage, maxKeys);
+    cache.turn(1);
+    write("new", KEYS / 2 / shrinkage);
+
+    assertThat(cache.evicted).hasSizeGreaterThan(KEYS / 4);
+    assertThat(cache.evicted).filteredOn(key -> key.contains("hot")).hasSizeLessThan(3);
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.trivet.storage.digest.VerificationStep;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.event.KeyEventClass;
 import io.trivet.storage.event.KeyEventListener;
+import io.trivet.storage.keyspace.AccessHistory;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.TableAudit;
 import io.trivet.storage.memory.MemoryBudget;
@@ -32,7 +33,7 @@ final class SimCache implements AutoCloseable {
   /// Memory that other members of the node take.
   long otherBytes;
 
-  private final Evictor evictor;
+  final Evictor evictor;
   private final UpkeepThreads threads;
   private final VerificationStep verification;
   private final Housekeeping housekeeping;
@@ -94,6 +95,19 @@ final class SimCache implements AutoCloseable {
   SimCache restart(EvictionPolicy policy, long maxBytes) throws IOException {
     node.checkpoint();
     return crash(policy, maxBytes);
+  }
+
+  /// [#restart] with the access history of so many keys at most, and before the first turn.
+  SimCache restartWithHistory(long maxBytes, int maxKeys) throws IOException {
+    node.checkpoint();
+    long[] words = AccessHistory.collect(keyspace, maxKeys, node.clock.wallMs());
+    endRun();
+    node.clock.advanceMs(600_000);
+    SimCache next = new SimCache(node.restart(0), options.policy(), maxBytes, threads.partitions());
+    next.keyspace
+        .accessClock()
+        .history(new AccessHistory(words, options.policy().countsFrequency(), node.clock.wallMs()));
+    return next;
   }
 
   /// [#restart] without a last checkpoint.
