@@ -167,12 +167,17 @@ final class MemberFiles {
   /// [#start] under `persistence none`. The copy has lost everything, so it gets a new identity at
   /// each start (I6). That identity is never written, so no later process can have it, whatever its
   /// settings or its release. The end of the log is not recorded either.
+  ///
+  /// Only the start that takes over the slots of a split keeps the identity from [#inherit].
   static MemberFiles startVolatile(
       Disk disk, RandomGenerator random, GroupLog log, ImageOutcome image, UUID machineBootId)
       throws IOException {
     boolean wasCorrupt = areIn(disk) && repair(disk, random, log.lineage(), LogEndMark.read(disk));
     MemberFiles files = open(disk, random, log.lineage(), machineBootId);
-    files.storageId = Incarnation.renewedOnSameDisk(files.storageId, random);
+    boolean isSplitOff = image == ImageOutcome.NONE && log.appendedSequence() > 0;
+    if (!isSplitOff) {
+      files.storageId = Incarnation.renewedOnSameDisk(files.storageId, random);
+    }
     files.started(image);
     files.wasCorrupt = wasCorrupt;
     files.logEnd.advance(log);

@@ -49,7 +49,6 @@ final class MemberSplits implements SplitCopy {
         && config.vouchesFor(following.self())
         && data.storage().log().lastEpoch() == epoch
         && following.isWhole()
-        && !following.isVolatile()
         && !data.storage().diskReserve().isTouched();
   }
 

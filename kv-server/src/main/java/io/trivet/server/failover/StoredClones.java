@@ -4,6 +4,7 @@ import io.trivet.server.cluster.host.OpenClone;
 import io.trivet.server.cluster.host.StoredClone;
 import io.trivet.storage.member.CloneInstall;
 import io.trivet.storage.member.Storage;
+import io.trivet.storage.member.VolatileClone;
 import io.trivet.storage.snapshot.RunningClone;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
@@ -29,6 +30,9 @@ public record StoredClones(
   @Override
   public OpenClone begin(int child, int epoch) throws IOException {
     Path member = directories.apply(child);
+    if (storage.keyspace().isVolatile()) {
+      return beginVolatile(member, epoch);
+    }
     RunningClone running =
         RunningClone.begin(storage, epoch, committedSequence, member, clock, threads);
     try {
@@ -42,6 +46,44 @@ public record StoredClones(
       }
       throw e;
     }
+  }
+
+  private OpenClone beginVolatile(Path member, int epoch) throws IOException {
+    VolatileClone clone = VolatileClone.begin(storage, epoch, member);
+    try {
+      ClonedCopy named = ClonedCopy.identify(member, epoch, random);
+      return new OpenVolatile(clone, new StoredClone(named.incarnation(), epoch));
+    } catch (IOException e) {
+      CloneInstall.discard(member);
+      throw e;
+    }
+  }
+
+  /// It follows no WAL, so it is always near, and has nothing to close.
+  private record OpenVolatile(VolatileClone running, StoredClone identity) implements OpenClone {
+    @Override
+    public long sequence() {
+      return running.sequence();
+    }
+
+    @Override
+    public boolean step() throws IOException {
+      running.requireUsable();
+      return false;
+    }
+
+    @Override
+    public boolean isNear() {
+      return true;
+    }
+
+    @Override
+    public boolean syncThrough(long endSequence) throws IOException {
+      return running.syncThrough(endSequence);
+    }
+
+    @Override
+    public void close() {}
   }
 
   private record Open(RunningClone running, StoredClone identity) implements OpenClone {

@@ -16,6 +16,7 @@ import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.frame.MetadataFile;
 import io.trivet.storage.member.CloneInstall;
 import io.trivet.storage.member.CorruptCopy;
+import io.trivet.storage.member.VolatileClone;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -205,6 +206,7 @@ final class ShardDirectories implements MemberStore {
     if (!keepsData) {
       RealDisk.deleteAt(collected);
     }
+    VolatileClone.discardAdopted(directory);
     restrict(directory);
     setAsidePreserved(shard);
     for (String name : names(directory)) {
@@ -246,6 +248,7 @@ final class ShardDirectories implements MemberStore {
   public void delete(int shard, boolean keepsData) throws IOException {
     Path directory = of(root, shard);
     Path deleted = root.resolve(DELETED + shard);
+    VolatileClone.discard(directory);
     RealDisk.deleteAt(deleted);
     if (!Files.exists(directory)) {
       return;

@@ -23,9 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whole nodes split a shard under writes, and then its idle child (E9, E10).
 @Timeout(60)
@@ -54,9 +55,10 @@ final class MemberSplitTest {
     isWriting.set(false);
   }
 
-  @Test
-  void clientsOfNodePortsSeeNoErrorAndEveryWriteOnce() throws Exception {
-    create();
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void clientsOfNodePortsSeeNoErrorAndEveryWriteOnce(boolean isVolatile) throws Exception {
+    create(isVolatile);
     await(1, "OK", "SET", "key:0", "0");
     for (int i = 1; i < KEYS; i++) {
       assertThat(ask(1, "SET", "key:" + i, Integer.toString(i))).isEqualTo("OK");
@@ -84,7 +86,9 @@ final class MemberSplitTest {
     for (int i = 0; i < KEYS; i++) {
       assertThat(ask(2, "GET", "key:" + i)).isEqualTo(Integer.toString(i));
     }
-    assertThat(ask(3, "BACKUP", "PRIMARIES")).containsPattern(", 1, [^,]+, 2, [^,]+, 3, ");
+    if (!isVolatile) {
+      assertThat(ask(3, "BACKUP", "PRIMARIES")).containsPattern(", 1, [^,]+, 2, [^,]+, 3, ");
+    }
     try (Stream<Path> files = Files.walk(folder, 4)) {
       assertThat(files.map(file -> file.getFileName().toString()))
           .noneMatch(name -> name.startsWith("clone") || name.startsWith("set-aside"));
@@ -134,13 +138,17 @@ final class MemberSplitTest {
     return writer;
   }
 
-  private void create() throws Exception {
-    var settings = new TreeMap<>(Map.of(ClusterMap.PEER_VERSION, "3"));
+  private void create(boolean isVolatile) throws Exception {
+    var settings = new TreeMap<>(Map.of(ClusterMap.PEER_VERSION, isVolatile ? "4" : "3"));
     ClusterMap first = new FirstMap(Maps.CLUSTER, nodes, settings).empty(1, 2);
     copies.addAll(first.shard(1).copies());
     for (int node = 1; node <= nodes.size(); node++) {
       cluster.mapFile(node).write(first);
-      cluster.start(node, "shard-ports 3", "wal-segment-size 64mb", "shutdown-timeout 0");
+      cluster.start(
+          node,
+          "shard-ports 3",
+          isVolatile ? "persistence none" : "wal-segment-size 64mb",
+          "shutdown-timeout 0");
     }
   }
 

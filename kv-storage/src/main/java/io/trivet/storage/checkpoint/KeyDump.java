@@ -5,14 +5,21 @@ import io.trivet.storage.frame.FrameWriter;
 import io.trivet.storage.key.KeyHash;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.PendingTransfers.Name;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.txn.EntryEncoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Turns a keyspace that is all in memory into frames that put its keys, while commands go on (ADR
@@ -23,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 /// like a checkpoint's: replaying the WAL from before the first frame to after the last gives an
 /// exact copy (I11). Flushed databases and dropped slots are left out.
 ///
-/// Threads: one; takes one slot's lock at a time.
+/// A rename by reference cannot be replayed if its source was dumped later. So a target that the
+/// walk has passed is dumped again at the end, and the replay skips that rename.
+///
+/// Threads: one; takes one slot's lock at a time, except for the last frame.
 public final class KeyDump implements AutoCloseable {
 
   /// A frame ends after the key with which it exceeds this.
@@ -40,8 +50,16 @@ public final class KeyDump implements AutoCloseable {
   private final FrameWriter frame = new FrameWriter();
   private final EffectWriter effects = new EffectWriter(frame);
 
+  private final Set<Name> targets = ConcurrentHashMap.newKeySet();
+  private final Runnable stopListening;
+
+  /// The targets that get a frame each; null during the walk.
+  private @Nullable Iterator<Name> repeated;
+
+  private boolean isDone;
+
   // The walk goes by slot, then by space, then by hash order.
-  private int slot;
+  private volatile int slot;
   private long space = Long.MIN_VALUE;
   private long order;
 
@@ -50,6 +68,13 @@ public final class KeyDump implements AutoCloseable {
   public KeyDump(Keyspace keyspace) {
     this.keyspace = keyspace;
     this.encoder = new EntryEncoder(keyspace, effects);
+    this.stopListening = keyspace.transfers().onTarget(this::noteTarget);
+  }
+
+  private void noteTarget(Name target) {
+    if (target.slot() <= slot) {
+      targets.add(target);
+    }
   }
 
   /// The next frame, valid until the next call; null after the last.
@@ -58,8 +83,8 @@ public final class KeyDump implements AutoCloseable {
   public @Nullable ByteBuffer next() {
     frame.begin(0);
     effects.begin();
-    while (slot < Slot.COUNT) {
-      long version = step();
+    while (!isDone) {
+      long version = slot < Slot.COUNT ? step() : repeatTargets();
       if (frame.payloadBytes() > 0) {
         frame.sum();
         frame.seal(version, EPOCH, 0, version);
@@ -79,6 +104,7 @@ public final class KeyDump implements AutoCloseable {
 
   @Override
   public void close() {
+    stopListening.run();
     frame.close();
     encoder.close();
   }
@@ -90,7 +116,7 @@ public final class KeyDump implements AutoCloseable {
     try {
       SlotTable table = nextTable();
       if (table == null) {
-        slot++;
+        slot = locked + 1;
         space = Long.MIN_VALUE;
         order = 0;
         return 0;
@@ -105,6 +131,66 @@ public final class KeyDump implements AutoCloseable {
     } finally {
       keyspace.locks().unlock(locked);
     }
+  }
+
+  /// Writes one target again, or finally all that were renamed meanwhile; returns their version.
+  private long repeatTargets() {
+    if (repeated == null) {
+      repeated = List.copyOf(targets).iterator();
+    }
+    if (!repeated.hasNext()) {
+      isDone = true;
+      return targets.isEmpty() ? 0 : repeatRest();
+    }
+    Name target = repeated.next();
+    keyspace.locks().lock(target.slot());
+    try {
+      targets.remove(target);
+      return repeat(target);
+    } finally {
+      keyspace.locks().unlock(target.slot());
+    }
+  }
+
+  /// Takes them at one moment, so that continual renames cannot keep the dump from ending.
+  private long repeatRest() {
+    keyspace.locks().lockAll();
+    List<Name> rest = List.copyOf(targets);
+    BitSet held = new BitSet();
+    rest.forEach(target -> held.set(target.slot()));
+    IntStream.range(0, Slot.COUNT)
+        .filter(each -> !held.get(each))
+        .forEach(keyspace.locks()::unlock);
+    try {
+      long version = 0;
+      for (Name target : rest) {
+        version = Math.max(version, repeat(target));
+      }
+      return version;
+    } finally {
+      held.stream().forEach(keyspace.locks()::unlock);
+    }
+  }
+
+  /// An absent key needs nothing: the WAL has its deletion.
+  private long repeat(Name target) {
+    Space known = keyspace.databases().knownOrNull(target.space());
+    SlotTable table =
+        known == null || known.database() == Space.NONE
+            ? null
+            : keyspace.tableIfAny(target.slot(), known);
+    if (table == null) {
+      return 0;
+    }
+    try (KeyArena keys = new KeyArena()) {
+      byte[] key = target.key().array();
+      long hash = KeyHash.of(key, keyspace.hashSeed());
+      int cell = table.find(keys.copy(key), key.length, hash);
+      if (cell != SlotTable.ABSENT && !table.isTombstone(cell)) {
+        encoder.put(table, table.record(cell), hash);
+      }
+    }
+    return table.lastSequence();
   }
 
   /// The visible table of the slot with the lowest space that the walk has not passed.

@@ -7,6 +7,8 @@ import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.table.Space;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -27,6 +29,7 @@ public final class DroppedSlots {
   public record Trim(long sequence, SlotSpan slots) {}
 
   private final Keyspace keyspace;
+  private final List<Consumer<Trim>> listeners = new CopyOnWriteArrayList<>();
   private volatile Trim settled = new Trim(0, SlotSpan.ALL);
   private volatile List<Trim> unsettled = List.of();
   private volatile SlotSpan kept = SlotSpan.ALL;
@@ -66,9 +69,16 @@ public final class DroppedSlots {
     }
   }
 
+  /// Reports each frame before it hides tables, under all slot locks, until the result is run.
+  public Runnable beforeTrim(Consumer<Trim> listener) {
+    listeners.add(listener);
+    return () -> listeners.remove(listener);
+  }
+
   /// Applies a frame; under all slot locks.
   public void apply(Trim trim) {
     Invariant.check(kept.contains(trim.slots), "dropped slots are kept", trim.sequence, 0);
+    listeners.forEach(listener -> listener.accept(trim));
     unsettled = Stream.concat(unsettled.stream(), Stream.of(trim)).toList();
     show(trim.slots);
   }

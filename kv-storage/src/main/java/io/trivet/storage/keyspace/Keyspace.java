@@ -120,6 +120,7 @@ public final class Keyspace {
   /// and deleted keys leave no tombstone. Called before anything else uses it.
   public void makeVolatile() {
     deletions = new DeletionVersions();
+    transfers.makeVolatile();
   }
 
   /// Whether [#makeVolatile] was called.
@@ -499,12 +500,16 @@ public final class Keyspace {
       throw new SlotDroppedException(slot);
     }
     SlotTable table = new SlotTable(slot, space, hashSeed, stored, recoveredSequence);
+    addTable(table);
+    return table;
+  }
+
+  void addTable(SlotTable table) {
     table.deletions(deletions);
-    SlotTable[] old = tables[slot];
+    SlotTable[] old = tables[table.slot()];
     SlotTable[] more = Arrays.copyOf(old, old.length + 1);
     more[old.length] = table;
-    tables(slot, more);
-    return table;
+    tables(table.slot(), more);
   }
 
   /// Gives all memory back. The keyspace must not be used any more.

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The keys between which large collections were moved or copied by reference, until a checkpoint
@@ -51,17 +53,33 @@ public final class PendingTransfers {
   /// Where the rows come from that the running checkpoint copies to a location.
   private final Map<RowLocation, RowLocation> origins = new HashMap<>();
 
+  private final List<Consumer<Name>> targetListeners = new CopyOnWriteArrayList<>();
+  private boolean isVolatile; // set before the keyspace is shared
   private @Nullable PinnedRows pinned;
   private volatile long spareDiskBytes = Long.MAX_VALUE;
 
   /// Notes a transfer whose frame is about to be appended or applied; both slots are locked.
   public void add(Transfer transfer) {
-    add(pending, transfer);
+    targetListeners.forEach(listener -> listener.accept(transfer.target));
+    if (!isVolatile) {
+      add(pending, transfer);
+    }
   }
 
   private static void add(Map<Name, Long> keys, Transfer transfer) {
     keys.merge(transfer.source, 0L, (bytes, _) -> transfer.isMove ? 0 : bytes);
     keys.put(transfer.target, transfer.bytes);
+  }
+
+  /// No checkpoint stores keys (`persistence none`), so none waits for one.
+  void makeVolatile() {
+    isVolatile = true;
+  }
+
+  /// Reports the target of each transfer, under its slot's lock, until the result is run.
+  public Runnable onTarget(Consumer<Name> listener) {
+    targetListeners.add(listener);
+    return () -> targetListeners.remove(listener);
   }
 
   /// Whether a checkpoint's walk must skip this key, whose slot is locked.

@@ -5,6 +5,7 @@ import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.DiskFile;
 import io.trivet.storage.disk.MemoryDisk;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.keyspace.SlotTransfer;
 import io.trivet.storage.log.LogBeginning;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.memory.MemoryShare;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /// Opens a [Storage] under `persistence none` (ADR 0080): its WAL is on a [MemoryDisk], its store
 /// is a [ManifestStore], and its keys never leave memory. It starts empty, or with the image that a
-/// full resync has just delivered.
+/// full resync has just delivered, or with the slots of a [VolatileClone].
 ///
 /// Threads: one.
 public final class VolatileStorage {
@@ -116,7 +117,10 @@ public final class VolatileStorage {
       directory.forgetIncoming();
       directory.deleteImages();
     }
-    recovery = recovery == null ? recover(wal, null) : recovery;
+    if (recovery == null) {
+      VolatileClone.Content cloned = VolatileClone.take(directory.path(), true);
+      recovery = cloned == null ? recover(wal, null) : inherit(wal, cloned);
+    }
     recovery.log().pins().maxBytes(pinnedBytes());
     Storage storage =
         new Storage(
@@ -125,6 +129,18 @@ public final class VolatileStorage {
       var _ = storage.hurryCheckpoint(); // which prunes the WAL
     });
     return storage;
+  }
+
+  private Recovery inherit(Disk wal, VolatileClone.Content cloned) throws IOException {
+    try {
+      long end = cloned.manifest().redoSequence();
+      new LogBeginning(end, end).replaceLog(wal, cloned.epochs());
+      Recovery recovery = begin(wal, ManifestStore.manifestOf(cloned.manifest()));
+      var _ = SlotTransfer.run(cloned.keys(), recovery.keyspace(), _ -> true);
+      return recovery;
+    } finally {
+      cloned.keys().free();
+    }
   }
 
   private long pinnedBytes() {

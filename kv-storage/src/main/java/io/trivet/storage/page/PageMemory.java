@@ -27,6 +27,17 @@ final class PageMemory {
     newMeter.addHeap(heapBytes);
   }
 
+  /// Another meter counts its memory from now on, if it has one.
+  void moveTo(PageMeter next) {
+    if (meter != null) {
+      meter.addHeap(-heapBytes);
+      meter.addNative(-nativeBytes);
+      next.addHeap(heapBytes);
+      next.addNative(nativeBytes);
+      meter = next;
+    }
+  }
+
   void addHeap(long bytes) {
     heapBytes += bytes;
     if (meter != null) {

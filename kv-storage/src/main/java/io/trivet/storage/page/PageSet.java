@@ -168,6 +168,11 @@ public final class PageSet {
     return bytes;
   }
 
+  /// Another meter counts its memory from now on. It must share no leaf with a fork.
+  public void moveTo(PageMeter meter) {
+    memory.moveTo(meter);
+  }
+
   /// Moves the leaves to native memory, unless they are there.
   ///
   /// @param meter counts the memory of all pages from now on

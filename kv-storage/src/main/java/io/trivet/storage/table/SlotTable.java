@@ -86,7 +86,7 @@ public final class SlotTable {
     return space;
   }
 
-  /// Counts for another space of the same number from now on: see `DroppedSlots`.
+  /// Counts for another space of the same number from now on, also one of another keyspace.
   public void moveTo(Space twin) {
     countKeys(-1);
     space.counts().unmark(slot);
@@ -95,6 +95,8 @@ public final class SlotTable {
   }
 
   private void countKeys(int sign) {
+    space.addNativeBytes(sign * nativeBytes);
+    space.addDirtyEntries((long) sign * dirty);
     space.counts().addRunning(slot, sign * liveKeys);
     space.counts().addPublished(sign * publishedKeys);
     space.addExpiringKeys((long) sign * expiringKeys);

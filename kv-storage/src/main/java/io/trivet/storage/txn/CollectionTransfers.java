@@ -44,8 +44,8 @@ final class CollectionTransfers {
   }
 
   /// Makes and logs a transfer; returns false if the value must be logged as a whole instead.
-  /// Without persistence it must: a full resync dumps the two keys at different times. So it must
-  /// in a draft, whose effects are applied key by key and in other spaces.
+  /// Without persistence a copy must, and below peer version 4 also a move. It must also in a
+  /// draft, whose effects are applied key by key and in other spaces.
   ///
   /// @throws NoRoomException if the disk has no space for the checkpoint's copy
   boolean tryRun(Entry from, Entry to, boolean isMove) {
@@ -54,7 +54,7 @@ final class CollectionTransfers {
     if (form == null
         || !isLarge(form.pages())
         || keyspace.hasOlderPeers()
-        || keyspace.isVolatile()
+        || (keyspace.isVolatile() && !(isMove && keyspace.allowsFormat4()))
         || txn.reserved.isInStep()
         || keyspace.transfers().isFull(made.size())) {
       return false;

@@ -7,6 +7,7 @@ import io.trivet.storage.checkpoint.KeyDump;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.DiskFile;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.TableAudit;
 import io.trivet.storage.log.LogOptions;
@@ -17,8 +18,10 @@ import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.ManifestStore;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.time.SettableClock;
+import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
+import io.trivet.storage.txn.ListEditor;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
@@ -27,6 +30,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -176,6 +181,59 @@ final class VolatileStorageTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  void listsThatAreRenamedByReferenceDuringADumpArriveWhole(long seed) throws IOException {
+    SplittableRandom random = new SplittableRandom(seed);
+    primary.keyspace().allowsFormat4(true);
+    Map<Bytes, Integer> lengths = new HashMap<>();
+    Writes renames =
+        () -> {
+          for (int i = 0; i < 4; i++) {
+            pushAndRename(random, lengths);
+          }
+        };
+    for (int i = 0; i < 4; i++) {
+      reclaim();
+      renames.run();
+    }
+
+    try (Storage standby = resync(renames);
+        OwnedTxn reader = OwnedTxn.unlogged(standby.keyspace())) {
+      assertThat(standby.keyspace().size(0)).isEqualTo(lengths.size());
+      assertThat(standby.keyspace().transfers().hasPending()).isFalse();
+      reader.begin(0, clock.wallMs());
+      reader.lockAll();
+      Map<Bytes, Integer> found = new HashMap<>();
+      lengths.keySet().forEach(key -> found.put(key, reader.collection(key).size()));
+      reader.commit();
+      reader.unlock();
+      assertThat(found).isEqualTo(lengths);
+    }
+  }
+
+  private void pushAndRename(SplittableRandom random, Map<Bytes, Integer> lengths)
+      throws IOException {
+    int number = random.nextInt(16);
+    Bytes from = Bytes.utf8("list" + number);
+    Bytes to = Bytes.utf8("list" + (number + random.nextInt(1, 16)) % 16);
+    txn.begin(0, clock.wallMs());
+    txn.lock(new int[] {Slot.of(from.array()), Slot.of(to.array())}, 2);
+    ListEditor list = txn.edit(CollectionType.LIST, from);
+    for (int i = random.nextInt(30, 60); i > 0; i--) {
+      list.pushLast(VALUE);
+    }
+    lengths.remove(from);
+    lengths.put(to, list.value().size());
+    int before = txn.changedBytes();
+    txn.move(from, 0, to);
+    int logged = txn.changedBytes() - before;
+    txn.commit();
+    txn.unlock();
+    primary.log().flush();
+    assertThat(logged).isLessThan(100);
+  }
+
   @Test
   void dumpMissesNoKeyOfATableThatGrowsAndShrinksMeanwhile() throws IOException {
     fill(6_000);
@@ -199,6 +257,47 @@ final class VolatileStorageTest {
     try (Storage standby = resync(churn)) {
       assertThat(round[0]).as("frames").isGreaterThan(4);
       assertThat(standby.keyspace().size(0)).isEqualTo(primary.keyspace().size(0));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aSplitMovesTheTablesOfTheChildWithTheirMemory(long seed) throws IOException {
+    run(new Workload(new SplittableRandom(seed), 60, 40), 300);
+    reclaim();
+    long bytes = primary.keyspaceBytes();
+    long end = primary.log().appendedSequence();
+    Path member = directory.resolve("child");
+    assertThat(VolatileClone.begin(primary, 1, member).syncThrough(end)).isTrue();
+    assertThatThrownBy(() -> VolatileClone.adopt(member, 0))
+        .hasMessageContaining("not handed over");
+
+    SlotTrim.append(primary, new SlotSpan(0, 1), null, clock.wallMs());
+    VolatileClone.adopt(member, 0);
+
+    try (Storage child = open("child")) {
+      check(child);
+      TableAudit.check(child.keyspace());
+      TableAudit.check(primary.keyspace());
+      assertThat(child.log().appendedSequence()).isEqualTo(end);
+      assertThat(child.keyspaceBytes()).isEqualTo(bytes);
+      assertThat(primary.keyspace().heapBytes()).isZero();
+    }
+    try (Storage restarted = open("child")) {
+      assertThat(restarted.log().appendedSequence()).isZero();
+    }
+  }
+
+  @Test
+  void aCloneThatMissedWritesGivesTheChildNoData() throws IOException {
+    Path member = directory.resolve("child");
+    VolatileClone.begin(primary, 1, member).syncThrough(primary.log().appendedSequence());
+    fill(10);
+    SlotTrim.append(primary, new SlotSpan(0, 1), null, clock.wallMs());
+    VolatileClone.adopt(member, 0);
+
+    try (Storage child = open("child")) {
+      assertThat(child.log().appendedSequence()).isZero();
     }
   }
 

@@ -3,6 +3,7 @@ package io.trivet.server.command.server;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.repeated;
 
+import io.trivet.raft.PeerVersions;
 import io.trivet.server.command.Answer;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
@@ -62,8 +63,10 @@ final class ClusterRequests {
 
   private static @Nullable Reply submit(List<String> words, SessionAccess session, Answer answer) {
     ClusterChanges changes = changes(session);
-    if (words.size() > 1 && SPLITS.contains(words.get(1).toUpperCase(Locale.ROOT))) {
-      Save.requirePersistence(session.server(), "splitting a shard");
+    if (words.size() > 1
+        && SPLITS.contains(words.get(1).toUpperCase(Locale.ROOT))
+        && session.server().group().peerVersion() < PeerVersions.WITH_LARGE_REQUESTS) {
+      Save.requirePersistence(session.server(), "splitting a shard below peer version 4");
     }
     changes.submit(words, session.user().name(), reply -> answer.give(of(reply)));
     return null;
