@@ -41,6 +41,7 @@ final class LayeringTest {
           "storage.frame",
           "storage.page",
           "storage.value",
+          "storage.merge",
           "storage.effect",
           "storage.log",
           "storage.key",

@@ -14,7 +14,7 @@ final class PeerFormatsTest {
   /// How many alternatives each type has in that version.
   private static final Map<String, Integer> ALTERNATIVES =
       Map.ofEntries(
-          Map.entry("storage.effect.EffectType", 27),
+          Map.entry("storage.effect.EffectType", 28),
           Map.entry("storage.key.RecordKind", 20),
           Map.entry("storage.value.StreamChange", 15),
           Map.entry("storage.value.ValueType", 6),
@@ -24,7 +24,7 @@ final class PeerFormatsTest {
           Map.entry("raft.jraft.RpcMessageType", 16),
           Map.entry("raft.jraft.JoinRequest", 7),
           Map.entry("server.crossshard.protocol.TransactionMessage", 13),
-          Map.entry("server.crossshard.protocol.TransactionRecord", 2),
+          Map.entry("server.crossshard.protocol.TransactionRecord", 3),
           Map.entry("server.crossshard.protocol.Refusal", 8),
           Map.entry("server.replication.LinkMessage", 21),
           Map.entry("server.replication.LinkRefusal", 7),

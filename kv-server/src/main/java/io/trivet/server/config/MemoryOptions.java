@@ -68,6 +68,15 @@ public final class MemoryOptions {
           .byDefault(1)
           .means("Effort of each round of active expiry: 10 examines ten times as many keys as 1.");
 
+  public static final Option<Long> LARGE_VALUE_THRESHOLD =
+      memory("large-value-threshold", 0, Long.MAX_VALUE)
+          .atRunTime()
+          .byDefault(0L)
+          .means(
+              "A command such as SUNIONSTORE whose result may exceed this size builds it in chunks, which"
+                  + " is slower but needs little memory and blocks no other key. 0 means an eighth of the"
+                  + " heap or a quarter of the memory limit, whichever is less, and at most 256mb.");
+
   private MemoryOptions() {}
 
   static OptionSection section() {
@@ -77,6 +86,7 @@ public final class MemoryOptions {
             MAXMEMORY,
             MAXMEMORY_POLICY,
             MAXMEMORY_SAMPLES,
+            LARGE_VALUE_THRESHOLD,
             LFU_LOG_FACTOR,
             LFU_DECAY_TIME,
             HZ,

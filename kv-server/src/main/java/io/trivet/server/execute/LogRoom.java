@@ -44,6 +44,11 @@ public final class LogRoom {
     return setAside.test(bytes);
   }
 
+  /// Whether a frame of so many bytes fits now.
+  public boolean isFor(int bytes) {
+    return hasRoom.test(bytes);
+  }
+
   /// True if there is room; else the client is resumed when there may be, or the disk is short.
   public boolean claim(int bytes, Client client) {
     if (hasRoom.test(bytes)) {

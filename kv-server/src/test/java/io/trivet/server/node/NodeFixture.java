@@ -70,6 +70,8 @@ import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.reservation.Reservations;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.txn.StagedValues;
+import io.trivet.storage.upkeep.StagingSweep;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
@@ -529,6 +531,25 @@ public final class NodeFixture implements AutoCloseable {
   /// Lets the group have a member below peer version 3, or none.
   public void hasOlderPeers(boolean isTrue) {
     keyspace.hasOlderPeers(isTrue);
+  }
+
+  /// Activates peer version 4, with temporary files on a simulated disk.
+  public void allowFormat4() {
+    keyspace.allowsFormat4(true);
+    keyspace.temporaryFiles(new SimDisk(new SplittableRandom(1)));
+  }
+
+  public boolean allowsFormat4() {
+    return keyspace.allowsFormat4();
+  }
+
+  /// Deletes the unused staged values as housekeeping does, and returns how many others there are.
+  public long sweepStaged() {
+    try (OwnedTxn txn = new OwnedTxn(keyspace, log.appender())) {
+      new StagingSweep(txn, log, null, clock).step(); // none of them is cold
+    }
+    writeLog();
+    return StagedValues.count(keyspace);
   }
 
   /// Sets the size at which a single collection is full.

@@ -486,7 +486,7 @@ public final class Checkpointer {
   }
 
   private Step write() throws StoreException {
-    if (batch.isExtended() && !manifest.isExtended()) {
+    if (batch.rowVersion() > manifest.rowVersion()) {
       extendManifest();
     }
     if (!writeStrings()) {
@@ -529,9 +529,10 @@ public final class Checkpointer {
   /// In a batch of its own, because a start reads the manifest before it finishes a spilled batch.
   private void extendManifest() throws StoreException {
     StoreBatch row = new StoreBatch();
-    manifest.extended().write(row);
+    CheckpointManifest extended = manifest.withRowVersion(batch.rowVersion());
+    extended.write(row);
     store.write(row);
-    manifest = manifest.extended();
+    manifest = extended;
   }
 
   /// Takes the next chunks of large strings; returns whether none is left. The batch may grow to
@@ -600,7 +601,7 @@ public final class Checkpointer {
             log.lastEpoch(),
             databases.spaces(),
             nextSlots,
-            manifest.isExtended());
+            manifest.rowVersion());
     next.write(batch.rows());
     noteStored(databases.version());
     store.write(batch.rows());

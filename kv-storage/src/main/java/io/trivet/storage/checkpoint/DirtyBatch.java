@@ -5,6 +5,7 @@ import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.page.RowSink;
 import io.trivet.storage.page.RowSnapshot;
+import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.SlotCount;
 import io.trivet.storage.store.SpilledBatch;
@@ -54,6 +55,7 @@ final class DirtyBatch implements DirtySink {
   private long entries;
   private long deletions;
   private boolean isExtended;
+  private boolean hasStagingRows;
 
   /// Changed pages, and the name of their collection's rows.
   ///
@@ -130,9 +132,11 @@ final class DirtyBatch implements DirtySink {
     return !collections.isEmpty();
   }
 
-  /// Whether it has rows that need peer version 3.
-  boolean isExtended() {
-    return isExtended;
+  /// The [CheckpointManifest#rowVersion] that its rows need.
+  int rowVersion() {
+    return hasStagingRows
+        ? CheckpointManifest.WITH_STAGING
+        : isExtended ? CheckpointManifest.EXTENDED : 0;
   }
 
   void clear() {
@@ -147,6 +151,7 @@ final class DirtyBatch implements DirtySink {
     entries = 0;
     deletions = 0;
     isExtended = false;
+    hasStagingRows = false;
   }
 
   @Override
@@ -160,6 +165,7 @@ final class DirtyBatch implements DirtySink {
     CollectionValue collection = content.collection();
     isExtended |= kind.needsPeerVersion3() || (collection != null && collection.hasPageRows());
     isExtended |= place.space() == Space.RECORDS_ID;
+    hasStagingRows |= place.space() == Space.STAGING_ID;
     int at = rows.put(key.array(), key.length(), EntryRow.HEADER_BYTES + content.length());
     EntryRow.writeHeader(rows.array(), at, entryVersion, kind, expiresAtMs);
     Native.copyOut(content.address(), rows.array(), at + EntryRow.HEADER_BYTES, content.length());
@@ -185,6 +191,7 @@ final class DirtyBatch implements DirtySink {
       deleteRows(rows, place);
     }
     isExtended |= place.space() == Space.RECORDS_ID;
+    hasStagingRows |= place.space() == Space.STAGING_ID;
     long chunksVersion = value.chunksVersion();
     boolean isWhole = chunksVersion == entryVersion;
     key.pieces(place.space(), place.slot(), place.keyAddress(), place.keyLength(), chunksVersion);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 ///  offset  bytes  field
-///       0      4  format: 1; 2 if slots were dropped; 3 if it is extended
+///       0      4  format: 1; 2 if slots were dropped; else the peer version that rows need
 ///       4      8  seed of the key hash, drawn when the directory was made
 ///      12      8  redo sequence: every frame up to it is in the rows
 ///      20      4  epoch of the frame that ends at the redo sequence; 0: unknown, or no frame
@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// @param spaces by the number of the database
 /// @param slots rows of other slots are not part of the data, except for function libraries and
 ///   transaction records
-/// @param isExtended whether the store may have rows that need peer version 3. It is written before
-///   the first such row, so that an older release refuses the store instead of misreading it
+/// @param rowVersion the peer version that the store's rows may need: 3 or 4, or else 0. It is
+///   written before the first such row, so that an older release refuses the store instead of
+///   misreading it
 public record CheckpointManifest(
     long hashSeed,
     long redoSequence,
@@ -37,13 +38,18 @@ public record CheckpointManifest(
     int lastEpoch,
     List<Integer> spaces,
     SlotSpan slots,
-    boolean isExtended) {
+    int rowVersion) {
+  /// The `rowVersion` of pages, transaction records and changed chunks of strings.
+  public static final int EXTENDED = 3;
+
+  /// The `rowVersion` of staged values.
+  public static final int WITH_STAGING = 4;
 
   private static final byte[] ROW = {StoreKey.MANIFEST};
 
   private static final int FORMAT_OF_ALL_SLOTS = 1;
   private static final int FORMAT_WITH_SLOTS = 2;
-  private static final int FORMAT = 3;
+  private static final int FORMAT = WITH_STAGING;
   private static final int FIXED_BYTES = 32;
 
   public CheckpointManifest {
@@ -58,13 +64,23 @@ public record CheckpointManifest(
       int lastEpoch,
       List<Integer> spaces,
       SlotSpan slots) {
-    this(hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots, false);
+    this(hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots, 0);
   }
 
   /// The same checkpoint, in a store that may have rows of peer version 3.
   public CheckpointManifest extended() {
+    return withRowVersion(EXTENDED);
+  }
+
+  /// Whether the store may have rows that need peer version 3 or later.
+  public boolean isExtended() {
+    return rowVersion >= EXTENDED;
+  }
+
+  /// The same checkpoint with at least this `rowVersion`.
+  public CheckpointManifest withRowVersion(int least) {
     return new CheckpointManifest(
-        hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots, true);
+        hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots, Math.max(rowVersion, least));
   }
 
   /// The manifest of an empty directory.
@@ -79,7 +95,7 @@ public record CheckpointManifest(
 
   private byte[] encode() {
     int oldest = slots.equals(SlotSpan.ALL) ? FORMAT_OF_ALL_SLOTS : FORMAT_WITH_SLOTS;
-    int format = isExtended ? FORMAT : oldest;
+    int format = Math.max(rowVersion, oldest);
     ByteBuffer bytes = ByteBuffer.allocate(FIXED_BYTES + (int) restBytes(format, spaces.size()));
     bytes.putInt(format).putLong(hashSeed).putLong(redoSequence);
     bytes.putInt(redoEpoch).putInt(lastEpoch).putInt(spaces.size());
@@ -140,7 +156,13 @@ public record CheckpointManifest(
     SlotSpan slots =
         format >= FORMAT_WITH_SLOTS ? new SlotSpan(bytes.getChar(), bytes.getChar()) : SlotSpan.ALL;
     return new CheckpointManifest(
-        hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots, format == FORMAT);
+        hashSeed,
+        redoSequence,
+        redoEpoch,
+        lastEpoch,
+        spaces,
+        slots,
+        format >= EXTENDED ? format : 0);
   }
 
   /// The bytes that follow the fixed fields.

@@ -3,6 +3,7 @@ package io.trivet.storage.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.txn.Workload;
@@ -54,6 +55,7 @@ final class StagingSimulationTest {
       }
       node.sweep(copies, false);
       node.settle();
+      assertThat(CheckpointManifest.read(node.store()).rowVersion()).isEqualTo(4);
       byte[] rows = StoreKey.ofSpace(StoreKey.ROW, Space.STAGING_ID);
       assertThat(node.store().rows().keySet())
           .noneMatch(row -> Arrays.mismatch(row.array(), rows) == rows.length);

@@ -13,6 +13,8 @@ import static io.trivet.server.command.KeyFlag.UPDATE;
 import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ChunkedCommand;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
@@ -22,9 +24,12 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.merge.SourceCell;
 import io.trivet.storage.txn.HeapStrings;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ChunkCell;
+import io.trivet.storage.value.ValueType;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -52,7 +57,7 @@ public final class BitOp {
           .flags(WRITE, DENY_OOM)
           .arguments(OPERATION, TARGET, SOURCES)
           .acrossShards(BORROW)
-          .handler(BitOp::execute);
+          .handler(new ChunkedHandler(BitOp::execute, BitOp::chunked));
 
   private BitOp() {}
 
@@ -88,13 +93,7 @@ public final class BitOp {
   /// deletes the key. Shorter strings count as padded with zeros.
   private static Reply execute(Call call, KeyspaceTxn txn) {
     Operation operation = call.get(OPERATION);
-    List<Bytes> sources = call.all(SOURCES);
-    if (operation == Operation.NOT && sources.size() != 1) {
-      throw new CommandError(ErrorText.BITOP_NOT_SOURCES);
-    }
-    if (operation.singlesOutFirst() && sources.size() < 2) {
-      throw new CommandError(ErrorText.BITOP_TWO_SOURCES, operation);
-    }
+    List<Bytes> sources = sources(call, operation);
     int length = longest(sources, txn);
     txn.raiseMisses(false); // each source has been looked for
     txn.keyspace().requireRoom(length, false);
@@ -108,6 +107,17 @@ public final class BitOp {
     }
     txn.raise(KeyEvent.SET, target);
     return Reply.integer(result.length);
+  }
+
+  private static List<Bytes> sources(Call call, Operation operation) {
+    List<Bytes> sources = call.all(SOURCES);
+    if (operation == Operation.NOT && sources.size() != 1) {
+      throw new CommandError(ErrorText.BITOP_NOT_SOURCES);
+    }
+    if (operation.singlesOutFirst() && sources.size() < 2) {
+      throw new CommandError(ErrorText.BITOP_TWO_SOURCES, operation);
+    }
+    return sources;
   }
 
   private static int longest(List<Bytes> keys, KeyspaceTxn txn) {
@@ -192,5 +202,56 @@ public final class BitOp {
     for (int i = 0; i < result.length; i++) {
       result[i] = (byte) Operation.NOT.apply(result[i], 0);
     }
+  }
+
+  private static ChunkedCommand chunked(Call call) {
+    Operation operation = call.get(OPERATION);
+    List<Bytes> sources = sources(call, operation);
+    return new ChunkedCommand.Combination(
+        ValueType.STRING,
+        sources,
+        ChunkedCommand.Join.UNION,
+        blocks -> combineBlocks(operation, blocks, sources.size()),
+        null,
+        new ChunkedCommand.Store(call, TARGET, KeyEvent.SET));
+  }
+
+  /// @param blocks of the sources that reach this far
+  private static ChunkCell combineBlocks(
+      Operation operation, List<SourceCell> blocks, int sourceCount) {
+    int length = blocks.stream().mapToInt(each -> each.cell().payload().length()).max().orElse(0);
+    byte[][] padded = new byte[sourceCount][];
+    Arrays.fill(padded, new byte[ChunkCell.BLOCK_BYTES]);
+    blocks.forEach(each ->
+        padded[each.source()] =
+            Arrays.copyOf(each.cell().payload().array(), ChunkCell.BLOCK_BYTES));
+    byte[] result = new byte[ChunkCell.BLOCK_BYTES];
+    for (int at = 0; at < length; at += Long.BYTES) {
+      LONG.set(result, at, combineWords(operation, padded, at));
+    }
+    return new ChunkCell(
+        blocks.getFirst().cell().key(), Bytes.EMPTY, Bytes.copyOf(result, 0, length), 0);
+  }
+
+  private static long combineWords(Operation operation, byte[][] sources, int at) {
+    long first = (long) LONG.get(sources[0], at);
+    long all = first;
+    long odd = first;
+    long later = 0;
+    long repeated = 0;
+    for (int i = 1; i < sources.length; i++) {
+      long word = (long) LONG.get(sources[i], at);
+      repeated |= (first | later) & word;
+      later |= word;
+      all &= word;
+      odd ^= word;
+    }
+    return switch (operation) {
+      case AND -> all;
+      case XOR -> odd;
+      case NOT -> ~first;
+      case ONE -> odd & ~repeated;
+      case OR, DIFF, DIFF1, ANDOR -> operation.apply(later, first);
+    };
   }
 }

@@ -14,6 +14,8 @@ import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CallWords;
+import io.trivet.server.command.ChunkedCommand;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
@@ -22,8 +24,10 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /// COPY: makes another key hold the same value, with the same expiry.
 public final class Copy {
@@ -43,7 +47,7 @@ public final class Copy {
           .arguments(SOURCE, TARGET, DATABASE, REPLACE)
           .database(DATABASE)
           .acrossShards(BORROW)
-          .handler(Copy::execute);
+          .handler(new ChunkedHandler(Copy::execute, Copy::chunked));
 
   private Copy() {}
 
@@ -85,5 +89,19 @@ public final class Copy {
       }
     }
     return database;
+  }
+
+  private static @Nullable ChunkedCommand chunked(Call call) {
+    DatabaseKey source = new DatabaseKey(call.databaseIndex(), call.get(SOURCE));
+    DatabaseKey target =
+        new DatabaseKey((int) call.get(DATABASE, source.database()), call.get(TARGET));
+    return source.equals(target)
+        ? null
+        : new ChunkedCommand.Transfer(
+            source.key(),
+            new ChunkedCommand.Store(target, KeyEvent.COPY_TO),
+            call.has(REPLACE),
+            null,
+            Reply.integer(1));
   }
 }

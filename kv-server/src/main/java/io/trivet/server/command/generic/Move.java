@@ -10,6 +10,8 @@ import static io.trivet.server.command.KeyFlag.RW;
 import static io.trivet.server.command.KeyFlag.UPDATE;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ChunkedCommand;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
@@ -17,8 +19,10 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /// MOVE: takes a key into another database.
 public final class Move {
@@ -35,7 +39,7 @@ public final class Move {
           .flags(WRITE, FAST)
           .arguments(KEY, DATABASE)
           .database(DATABASE)
-          .handler(Move::execute);
+          .handler(new ChunkedHandler(Move::execute, Move::chunked));
 
   private Move() {}
 
@@ -57,5 +61,17 @@ public final class Move {
     txn.raise(KeyEvent.MOVE_FROM, key);
     DatabaseIndex.raise(KeyEvent.MOVE_TO, key, database, txn);
     return Reply.integer(1);
+  }
+
+  private static @Nullable ChunkedCommand chunked(Call call) {
+    DatabaseKey target = new DatabaseKey((int) call.get(DATABASE), call.get(KEY));
+    return target.database() == call.databaseIndex()
+        ? null
+        : new ChunkedCommand.Transfer(
+            target.key(),
+            new ChunkedCommand.Store(target, KeyEvent.MOVE_TO),
+            false,
+            KeyEvent.MOVE_FROM,
+            Reply.integer(1));
   }
 }

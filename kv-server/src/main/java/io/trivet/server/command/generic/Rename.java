@@ -13,6 +13,8 @@ import static io.trivet.server.command.KeyFlag.UPDATE;
 import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ChunkedCommand;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.CommandError;
@@ -21,6 +23,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /// RENAME and RENAMENX: give a value another key.
 public final class Rename {
@@ -38,7 +41,7 @@ public final class Rename {
           .flags(WRITE)
           .arguments(KEY, TARGET)
           .acrossShards(BORROW)
-          .handler(Rename::rename);
+          .handler(new ChunkedHandler(Rename::rename, call -> chunked(call, TARGET, true)));
 
   /// The declaration of RENAMENX.
   public static final CommandSpec RENAMENX =
@@ -51,7 +54,8 @@ public final class Rename {
           .flags(WRITE, FAST)
           .arguments(KEY, NEW_TARGET)
           .acrossShards(BORROW)
-          .handler(Rename::renameIfNew);
+          .handler(
+              new ChunkedHandler(Rename::renameIfNew, call -> chunked(call, NEW_TARGET, false)));
 
   private Rename() {}
 
@@ -88,5 +92,16 @@ public final class Rename {
       throw new CommandError(ErrorText.NO_SUCH_KEY);
     }
     return key;
+  }
+
+  private static @Nullable ChunkedCommand chunked(Call call, KeyArg target, boolean replaces) {
+    return call.get(KEY).equals(call.get(target))
+        ? null
+        : new ChunkedCommand.Transfer(
+            call.get(KEY),
+            new ChunkedCommand.Store(call, target, KeyEvent.RENAME_TO),
+            replaces,
+            KeyEvent.RENAME_FROM,
+            replaces ? Reply.OK : Reply.integer(1));
   }
 }

@@ -9,6 +9,8 @@ import static io.trivet.server.command.KeyFlag.RO;
 import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ChunkedCommand;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.Repeated;
@@ -41,7 +43,7 @@ public final class SInterCard {
           .flags(READONLY)
           .arguments(NUMKEYS, KEYS, LIMIT)
           .acrossShards(BORROW)
-          .handler(SInterCard::execute);
+          .handler(new ChunkedHandler(SInterCard::execute, SInterCard::chunked));
 
   private SInterCard() {}
 
@@ -54,5 +56,10 @@ public final class SInterCard {
         limit == 0 ? Integer.MAX_VALUE : (int) Math.min(limit, Integer.MAX_VALUE),
         (array, from, to) -> count[0]++);
     return Reply.integer(count[0]);
+  }
+
+  private static ChunkedCommand chunked(Call call) {
+    return SetOperation.INTERSECTION.chunked(
+        call.all(KEYS), new ChunkedCommand.Count(call.get(LIMIT, 0)));
   }
 }

@@ -14,15 +14,19 @@ import static io.trivet.server.command.KeyFlag.UPDATE;
 import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ChunkedCommand;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.GrowingResult;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.BytesVisitor;
 import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.SetValue;
 import java.util.ArrayList;
@@ -47,43 +51,40 @@ public final class SetAlgebra {
       shown("SUNION")
           .summary("Replies with the members that any of several sets has.")
           .complexity(COMPLEXITY_OF_ALL)
-          .handler((Call call, KeyspaceTxn txn) -> show(call, txn, SetOperation.UNION));
+          .handler(showing(SetOperation.UNION));
 
   public static final CommandSpec SINTER =
       shown("SINTER")
           .summary("Replies with the members that all of several sets have.")
           .complexity(COMPLEXITY_OF_COMMON)
-          .handler((Call call, KeyspaceTxn txn) -> show(call, txn, SetOperation.INTERSECTION));
+          .handler(showing(SetOperation.INTERSECTION));
 
   public static final CommandSpec SDIFF =
       shown("SDIFF")
           .summary("Replies with the members of the first of several sets that no other has.")
           .complexity(COMPLEXITY_OF_ALL)
-          .handler((Call call, KeyspaceTxn txn) -> show(call, txn, SetOperation.DIFFERENCE));
+          .handler(showing(SetOperation.DIFFERENCE));
 
   public static final CommandSpec SUNIONSTORE =
       stored("SUNIONSTORE")
           .summary("Stores the members that any of several sets has.")
           .complexity(COMPLEXITY_OF_ALL)
           .arguments(DESTINATION, KEYS)
-          .handler(
-              (Call call, KeyspaceTxn txn) -> store(call, txn, DESTINATION, SetOperation.UNION));
+          .handler(storing(DESTINATION, SetOperation.UNION, KeyEvent.SUNIONSTORE));
 
   public static final CommandSpec SINTERSTORE =
       stored("SINTERSTORE")
           .summary("Stores the members that all of several sets have.")
           .complexity(COMPLEXITY_OF_COMMON)
           .arguments(READ_DESTINATION, KEYS)
-          .handler((Call call, KeyspaceTxn txn) ->
-              store(call, txn, READ_DESTINATION, SetOperation.INTERSECTION));
+          .handler(storing(READ_DESTINATION, SetOperation.INTERSECTION, KeyEvent.SINTERSTORE));
 
   public static final CommandSpec SDIFFSTORE =
       stored("SDIFFSTORE")
           .summary("Stores the members of the first of several sets that no other has.")
           .complexity(COMPLEXITY_OF_ALL)
           .arguments(DESTINATION, KEYS)
-          .handler((Call call, KeyspaceTxn txn) ->
-              store(call, txn, DESTINATION, SetOperation.DIFFERENCE));
+          .handler(storing(DESTINATION, SetOperation.DIFFERENCE, KeyEvent.SDIFFSTORE));
 
   private SetAlgebra() {}
 
@@ -105,6 +106,20 @@ public final class SetAlgebra {
         .flags(WRITE, DENY_OOM);
   }
 
+  private static ChunkedHandler showing(SetOperation operation) {
+    return new ChunkedHandler(
+        (call, txn) -> show(call, txn, operation),
+        call -> operation.chunked(call.all(KEYS), new ChunkedCommand.Members(SetReply::new)));
+  }
+
+  private static ChunkedHandler storing(
+      KeyArg destination, SetOperation operation, KeyEvent event) {
+    return new ChunkedHandler(
+        (call, txn) -> store(call, txn, destination, operation, event),
+        call ->
+            operation.chunked(call.all(KEYS), new ChunkedCommand.Store(call, destination, event)));
+  }
+
   private static Reply show(Call call, KeyspaceTxn txn, SetOperation operation) {
     return Reply.bulkSet(List.copyOf(operation.of(operands(call.all(KEYS), txn))));
   }
@@ -112,7 +127,7 @@ public final class SetAlgebra {
   /// Replies with the number of members stored. The destination may be one of the operands;
   /// whatever it held is gone, and if there are no members, so is the key.
   private static Reply store(
-      Call call, KeyspaceTxn txn, KeyArg destination, SetOperation operation) {
+      Call call, KeyspaceTxn txn, KeyArg destination, SetOperation operation, KeyEvent event) {
     SetValue result = SetValue.create();
     EncodingLimits limits = txn.keyspace().limits();
     operation.forEach(
@@ -124,13 +139,7 @@ public final class SetAlgebra {
     int size = result.size();
     Bytes key = call.get(destination);
     txn.putCollection(key, result, KeyspaceTxn.NEVER);
-    txn.raise(
-        switch (operation) {
-          case UNION -> KeyEvent.SUNIONSTORE;
-          case INTERSECTION -> KeyEvent.SINTERSTORE;
-          case DIFFERENCE -> KeyEvent.SDIFFSTORE;
-        },
-        key);
+    txn.raise(event, key);
     return Reply.integer(size);
   }
 
@@ -141,5 +150,20 @@ public final class SetAlgebra {
       sets.add(txn.view(CollectionType.SET, key));
     }
     return sets;
+  }
+
+  private static final class SetReply implements ChunkedCommand.MemberReply {
+    private final List<Bytes> members = new ArrayList<>();
+    private final BytesVisitor counted = new ReplySize().into(members);
+
+    @Override
+    public void visit(byte[] array, int from, int to, double score) {
+      counted.visit(array, from, to);
+    }
+
+    @Override
+    public Reply reply() {
+      return Reply.bulkSet(members);
+    }
   }
 }

@@ -1,9 +1,11 @@
 package io.trivet.server.command.set;
 
+import io.trivet.server.command.ChunkedCommand;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.BytesVisitor;
 import io.trivet.storage.value.SetValue;
+import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -53,6 +55,18 @@ enum SetOperation {
   /// Shows the members of the result; those of a union once for each set that has them. There is at
   /// least one set.
   abstract void forEach(List<@Nullable SetValue> sets, BytesVisitor visitor);
+
+  /// The same operation in chunks.
+  ChunkedCommand chunked(List<Bytes> keys, ChunkedCommand.Output output) {
+    ChunkedCommand.Join join =
+        switch (this) {
+          case UNION -> ChunkedCommand.Join.UNION;
+          case INTERSECTION -> ChunkedCommand.Join.INTERSECTION;
+          case DIFFERENCE -> ChunkedCommand.Join.DIFFERENCE;
+        };
+    return new ChunkedCommand.Combination(
+        ValueType.SET, keys, join, cells -> cells.getFirst().cell(), null, output);
+  }
 
   /// The members of the result, each once, for an answer.
   ///

@@ -15,19 +15,24 @@ record ElementQuery(ElementRange range, boolean isReverse, long offset, long cou
 
   /// Shows the elements wanted.
   void forEach(ZSetValue zset, ScoredVisitor visitor) {
+    IndexRange wanted = ranks(zset);
+    if (isReverse) {
+      zset.forEachReverse(wanted.from(), wanted.to(), visitor);
+    } else {
+      zset.forEach(wanted.from(), wanted.to(), visitor);
+    }
+  }
+
+  /// The ranks of the elements wanted.
+  IndexRange ranks(ZSetValue zset) {
     IndexRange all = range.in(zset, isReverse);
     if (offset < 0 || offset >= all.size()) {
-      return;
+      return new IndexRange(0, 0);
     }
     int skipped = (int) offset;
     int left = all.size() - skipped;
     int wanted = count < 0 ? left : (int) Math.min(count, left);
-    if (isReverse) {
-      int to = all.to() - skipped;
-      zset.forEachReverse(to - wanted, to, visitor);
-    } else {
-      int from = all.from() + skipped;
-      zset.forEach(from, from + wanted, visitor);
-    }
+    int from = isReverse ? all.to() - skipped - wanted : all.from() + skipped;
+    return new IndexRange(from, from + wanted);
   }
 }

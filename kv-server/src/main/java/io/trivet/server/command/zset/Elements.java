@@ -1,14 +1,14 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.server.command.ChunkedCommand;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.value.Bytes;
-import io.trivet.storage.value.ScoredVisitor;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Collects elements for an answer, with or without their scores, and refuses too many.
-final class Elements implements ScoredVisitor {
+final class Elements implements ChunkedCommand.MemberReply {
   private final List<Bytes> members = new ArrayList<>();
   private final List<Reply> flat = new ArrayList<>();
   private final boolean withScores;
@@ -32,7 +32,8 @@ final class Elements implements ScoredVisitor {
   }
 
   /// The members; with scores, pairs that RESP2 shows flat.
-  Reply reply() {
+  @Override
+  public Reply reply() {
     return withScores ? Reply.pairs(flat) : Reply.bulks(members);
   }
 

@@ -9,6 +9,8 @@ import static io.trivet.server.command.KeyFlag.RO;
 import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ChunkedCommand;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.Repeated;
@@ -40,7 +42,7 @@ public final class ZInterCard {
           .flags(READONLY)
           .arguments(NUMKEYS, KEYS, LIMIT)
           .acrossShards(BORROW)
-          .handler(ZInterCard::execute);
+          .handler(new ChunkedHandler(ZInterCard::execute, ZInterCard::chunked));
 
   private ZInterCard() {}
 
@@ -58,5 +60,10 @@ public final class ZInterCard {
         (member, score) -> count[0]++,
         () -> limit > 0 && count[0] >= limit);
     return Reply.integer(count[0]);
+  }
+
+  private static ChunkedCommand chunked(Call call) {
+    return ZSetOperation.INTERSECTION.chunked(
+        call.all(KEYS), _ -> 1, Aggregate.MIN, new ChunkedCommand.Count(call.get(LIMIT, 0)));
   }
 }

@@ -13,6 +13,8 @@ import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ChunkedCommand;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.GrowingResult;
 import io.trivet.server.command.KeyArg;
@@ -20,7 +22,9 @@ import io.trivet.server.reply.Reply;
 import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.value.ValueType;
 import io.trivet.storage.value.ZSetValue;
+import java.util.List;
 
 /// ZRANGESTORE: keeps a range of a sorted set.
 public final class ZRangeStore {
@@ -41,7 +45,7 @@ public final class ZRangeStore {
           .arguments(
               DESTINATION, SOURCE, MIN, MAX, OPTIONS.sortBy(), OPTIONS.rev(), OPTIONS.limit())
           .acrossShards(BORROW)
-          .handler(ZRangeStore::execute);
+          .handler(new ChunkedHandler(ZRangeStore::execute, ZRangeStore::chunked));
 
   private ZRangeStore() {}
 
@@ -57,5 +61,15 @@ public final class ZRangeStore {
     txn.putCollection(call.get(DESTINATION), result, KeyspaceTxn.NEVER);
     txn.raise(KeyEvent.ZRANGESTORE, call.get(DESTINATION));
     return Reply.integer(size);
+  }
+
+  private static ChunkedCommand chunked(Call call) {
+    return new ChunkedCommand.Combination(
+        ValueType.ZSET,
+        List.of(call.get(SOURCE)),
+        ChunkedCommand.Join.UNION,
+        cells -> cells.getFirst().cell(),
+        OPTIONS.query(call, call.get(MIN), call.get(MAX))::ranks,
+        new ChunkedCommand.Store(call, DESTINATION, KeyEvent.ZRANGESTORE));
   }
 }

@@ -20,6 +20,8 @@ import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Block;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ChunkedCommand;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Float64Arg;
 import io.trivet.server.command.GrowingResult;
@@ -68,16 +70,14 @@ public final class ZSetAlgebra {
           .summary("Replies with the members that any of several sorted sets has.")
           .complexity(UNION_COMPLEXITY)
           .arguments(NUMKEYS, KEYS, WEIGHTS, AGGREGATION, WITHSCORES)
-          .handler(
-              (Call call, KeyspaceTxn txn) -> show(call, combined(call, txn, ZSetOperation.UNION)));
+          .handler(showing(ZSetOperation.UNION));
 
   public static final CommandSpec ZINTER =
       shown("ZINTER")
           .summary("Replies with the members that all of several sorted sets have.")
           .complexity(INTERSECTION_COMPLEXITY)
           .arguments(NUMKEYS, KEYS, WEIGHTS, AGGREGATION, WITHSCORES)
-          .handler((Call call, KeyspaceTxn txn) ->
-              show(call, combined(call, txn, ZSetOperation.INTERSECTION)));
+          .handler(showing(ZSetOperation.INTERSECTION));
 
   public static final CommandSpec ZDIFF =
       shown("ZDIFF")
@@ -85,35 +85,28 @@ public final class ZSetAlgebra {
               "Replies with the members of the first of several sorted sets that no other has.")
           .complexity(DIFFERENCE_COMPLEXITY)
           .arguments(NUMKEYS, KEYS, WITHSCORES)
-          .handler((Call call, KeyspaceTxn txn) -> show(call, difference(call, txn)));
+          .handler(showing(ZSetOperation.DIFFERENCE));
 
   public static final CommandSpec ZUNIONSTORE =
       stored("ZUNIONSTORE", "2.0.0")
           .summary("Stores the members that any of several sorted sets has.")
           .complexity(UNION_COMPLEXITY)
           .arguments(DESTINATION, NUMKEYS, KEYS, WEIGHTS, AGGREGATION)
-          .handler((Call call, KeyspaceTxn txn) ->
-              store(call, txn, KeyEvent.ZUNIONSTORE, combined(call, txn, ZSetOperation.UNION)));
+          .handler(storing(ZSetOperation.UNION, KeyEvent.ZUNIONSTORE));
 
   public static final CommandSpec ZINTERSTORE =
       stored("ZINTERSTORE", "2.0.0")
           .summary("Stores the members that all of several sorted sets have.")
           .complexity(INTERSECTION_COMPLEXITY)
           .arguments(DESTINATION, NUMKEYS, KEYS, WEIGHTS, AGGREGATION)
-          .handler((Call call, KeyspaceTxn txn) ->
-              store(
-                  call,
-                  txn,
-                  KeyEvent.ZINTERSTORE,
-                  combined(call, txn, ZSetOperation.INTERSECTION)));
+          .handler(storing(ZSetOperation.INTERSECTION, KeyEvent.ZINTERSTORE));
 
   public static final CommandSpec ZDIFFSTORE =
       stored("ZDIFFSTORE", "6.2.0")
           .summary("Stores the members of the first of several sorted sets that no other has.")
           .complexity(DIFFERENCE_COMPLEXITY)
           .arguments(DESTINATION, NUMKEYS, KEYS)
-          .handler((Call call, KeyspaceTxn txn) ->
-              store(call, txn, KeyEvent.ZDIFFSTORE, difference(call, txn)));
+          .handler(storing(ZSetOperation.DIFFERENCE, KeyEvent.ZDIFFSTORE));
 
   private ZSetAlgebra() {}
 
@@ -133,32 +126,50 @@ public final class ZSetAlgebra {
         .flags(WRITE, DENY_OOM);
   }
 
-  private static ZSetValue combined(Call call, KeyspaceTxn txn, ZSetOperation operation) {
-    Aggregate aggregate = call.has(AGGREGATION) ? call.get(AGGREGATE) : Aggregate.SUM;
-    double[] weights = ones(call);
-    int next = 0;
-    for (Call item : call.each(WEIGHTS)) {
-      weights[next++] = item.get(WEIGHT);
-    }
-    return combine(call.all(KEYS), weights, txn, operation, aggregate);
+  private static ChunkedHandler showing(ZSetOperation operation) {
+    return new ChunkedHandler(
+        (call, txn) -> show(call, combine(call, txn, operation)),
+        call ->
+            chunked(
+                call,
+                operation,
+                new ChunkedCommand.Members(() -> new Elements(call.has(WITHSCORES)))));
   }
 
-  private static ZSetValue difference(Call call, KeyspaceTxn txn) {
-    return combine(call.all(KEYS), ones(call), txn, ZSetOperation.DIFFERENCE, Aggregate.SUM);
+  private static ChunkedHandler storing(ZSetOperation operation, KeyEvent event) {
+    return new ChunkedHandler(
+        (call, txn) -> store(call, txn, event, combine(call, txn, operation)),
+        call -> chunked(call, operation, new ChunkedCommand.Store(call, DESTINATION, event)));
   }
 
-  private static double[] ones(Call call) {
+  private static ChunkedCommand chunked(
+      Call call, ZSetOperation operation, ChunkedCommand.Output output) {
+    double[] weights = weights(call, operation);
+    return operation.chunked(call.all(KEYS), i -> weights[i], aggregate(call, operation), output);
+  }
+
+  private static Aggregate aggregate(Call call, ZSetOperation operation) {
+    return operation != ZSetOperation.DIFFERENCE && call.has(AGGREGATION)
+        ? call.get(AGGREGATE)
+        : Aggregate.SUM;
+  }
+
+  private static double[] weights(Call call, ZSetOperation operation) {
     double[] weights = new double[call.count(KEYS)];
     Arrays.fill(weights, 1);
+    if (operation != ZSetOperation.DIFFERENCE) {
+      int next = 0;
+      for (Call item : call.each(WEIGHTS)) {
+        weights[next++] = item.get(WEIGHT);
+      }
+    }
     return weights;
   }
 
-  private static ZSetValue combine(
-      List<Bytes> keys,
-      double[] weights,
-      KeyspaceTxn txn,
-      ZSetOperation operation,
-      Aggregate aggregate) {
+  private static ZSetValue combine(Call call, KeyspaceTxn txn, ZSetOperation operation) {
+    List<Bytes> keys = call.all(KEYS);
+    double[] weights = weights(call, operation);
+    Aggregate aggregate = aggregate(call, operation);
     List<Operand> operands = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {
       operands.add(Operand.at(keys.get(i), weights[i], txn));

@@ -1,12 +1,17 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.server.command.ChunkedCommand;
 import io.trivet.server.reply.ReplySize;
+import io.trivet.storage.merge.SourceCell;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ChunkCell;
+import io.trivet.storage.value.ValueType;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntToDoubleFunction;
 
 /// What the elements of several sorted sets combine to.
 enum ZSetOperation {
@@ -61,6 +66,39 @@ enum ZSetOperation {
 
   /// Shows the result. There is at least one operand.
   abstract void forEach(List<Operand> operands, Aggregate aggregate, Sink sink);
+
+  /// The same operation in chunks.
+  ///
+  /// @param weights by the index of the key
+  ChunkedCommand chunked(
+      List<Bytes> keys,
+      IntToDoubleFunction weights,
+      Aggregate aggregate,
+      ChunkedCommand.Output output) {
+    ChunkedCommand.Join join =
+        switch (this) {
+          case UNION -> ChunkedCommand.Join.UNION;
+          case INTERSECTION -> ChunkedCommand.Join.INTERSECTION;
+          case DIFFERENCE -> ChunkedCommand.Join.DIFFERENCE;
+        };
+    return new ChunkedCommand.Combination(
+        ValueType.ZSET, keys, join, cells -> combine(cells, weights, aggregate), null, output);
+  }
+
+  private ChunkCell combine(
+      List<SourceCell> cells, IntToDoubleFunction weights, Aggregate aggregate) {
+    SourceCell first = cells.getFirst();
+    double all = aggregate.weighted(first.cell().score(), weights.applyAsDouble(first.source()));
+    for (SourceCell next : cells.subList(1, cells.size())) {
+      double score = next.cell().score();
+      double weight = weights.applyAsDouble(next.source());
+      all =
+          aggregate.of(
+              all,
+              this == UNION ? aggregate.weighted(score, weight) : aggregate.product(score, weight));
+    }
+    return first.cell().withScore(all);
+  }
 
   /// Shows the intersection, or the part of it up to `hasEnough`.
   static void forEachCommon(

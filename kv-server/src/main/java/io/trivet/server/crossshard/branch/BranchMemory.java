@@ -26,13 +26,15 @@ final class BranchMemory {
 
   private final RequestBudget.Account account;
   private final Draft draft;
+  private final ChunkSteps chunks;
   private long claimBytes;
   private long operationBytes;
   private long messageBytes;
 
-  BranchMemory(RequestBudget budget, AttemptId attempt, Draft draft) {
+  BranchMemory(RequestBudget budget, AttemptId attempt, Draft draft, ChunkSteps chunks) {
     this.account = budget.newAccount();
     this.draft = draft;
+    this.chunks = chunks;
     account.belongTo(attempt);
   }
 
@@ -78,6 +80,7 @@ final class BranchMemory {
   private long bytes() {
     return claimBytes
         + operationBytes
+        + chunks.heapBytes()
         + Math.max(DRAFT_COPIES * draft.bytes(), MESSAGE_COPIES * messageBytes);
   }
 

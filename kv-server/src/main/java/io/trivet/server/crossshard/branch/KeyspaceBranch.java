@@ -45,6 +45,8 @@ final class KeyspaceBranch implements DraftBranch {
   private final Draft draft;
   private final BranchMemory memory;
   private final BranchClock clock;
+  private final ChunkSteps chunks;
+  private final StagingThrottle throttle;
   private @Nullable Reservation reservation;
   private @Nullable BranchTask task;
   private @Nullable DraftBatches batches;
@@ -60,7 +62,9 @@ final class KeyspaceBranch implements DraftBranch {
     this.branches = branches;
     this.attempt = attempt;
     this.draft = draft;
-    this.memory = new BranchMemory(branches.budget, attempt, draft);
+    this.chunks = new ChunkSteps(branches, draft);
+    this.throttle = new StagingThrottle(branches, () -> isReleased);
+    this.memory = new BranchMemory(branches.budget, attempt, draft, chunks);
     this.clock = new BranchClock(branches.services.clock());
   }
 
@@ -218,7 +222,21 @@ final class KeyspaceBranch implements DraftBranch {
     }
     clock.executing();
     StepExecution step =
-        new StepExecution(branches, draft, holder(), content, commands.length(), savepoint, memory);
+        new StepExecution(
+            branches, draft, holder(), content, commands.length(), savepoint, memory, chunks);
+    if (chunks.stages(content.operations())) {
+      Consumer<Bytes> written =
+          bytes -> {
+            branches.site.endBatch().run();
+            result.accept(bytes);
+          };
+      throttle.await(() -> run(step, written, refused), refused);
+    } else {
+      run(step, result, refused);
+    }
+  }
+
+  private void run(StepExecution step, Consumer<Bytes> result, Consumer<Refusal> refused) {
     start(
         step,
         () -> {
@@ -380,6 +398,7 @@ final class KeyspaceBranch implements DraftBranch {
     var _ = branches.addPadding(-paddedBytes);
     paddedBytes = 0;
     draft.close();
+    chunks.close();
     var _ = setDiskAside(0);
     if (reservation != null) {
       reservation.release();

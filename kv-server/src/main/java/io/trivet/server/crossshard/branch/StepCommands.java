@@ -2,6 +2,9 @@ package io.trivet.server.crossshard.branch;
 
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ChunkLimits;
+import io.trivet.server.command.ChunkedCommand;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.ScriptHandler;
@@ -27,6 +30,7 @@ import io.trivet.server.script.Library;
 import io.trivet.server.script.Script;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ServerAccess;
+import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
@@ -195,8 +199,23 @@ final class StepCommands {
 
   private Reply execute(OwnedTxn txn, Scratch scratch, Call call) {
     txn.useDatabase(call.databaseIndex());
+    KeyLocks keys = scratch.keys(call, txn);
+    if (call.spec().handler() instanceof ChunkedHandler) {
+      keys.requireResident(txn);
+      requireSmallResult(txn, call);
+    }
     return CommandExecutor.executeInStep(
-        txn, caller, call, new LibraryScope(branches.server, txn), scratch.keys(call, txn));
+        txn, caller, call, new LibraryScope(branches.server, txn), keys);
+  }
+
+  /// Refuses the step before a large result is built. Home then runs the command in chunks.
+  private void requireSmallResult(OwnedTxn txn, Call call) {
+    ChunkLimits limits = ChunkLimits.of(branches.server);
+    ChunkedCommand command = ChunkedHandler.describe(call);
+    long maxBytes = BranchMemory.maxDraftBytes(branches.budget) / 2;
+    if (limits != null && command != null && limits.within(maxBytes).areExceededBy(command, txn)) {
+      throw new FrameTooLargeException(maxBytes + 1, (int) maxBytes);
+    }
   }
 
   /// See [StepResult#resolved] and [StepResult#retryAtMs].

@@ -1,6 +1,7 @@
 package io.trivet.server.crossshard.branch;
 
 import io.trivet.server.crossshard.step.Caller;
+import io.trivet.server.crossshard.step.ChunkOperation;
 import io.trivet.server.crossshard.step.KeyInfo;
 import io.trivet.server.crossshard.step.Operation;
 import io.trivet.server.crossshard.step.Operation.Run;
@@ -50,6 +51,7 @@ final class StepExecution implements BranchTask.Work {
   private final StepCommands commands;
   private final Borrowing borrowing;
   private final BranchMemory memory;
+  private final ChunkSteps chunks;
   private final List<Item> results = new ArrayList<>();
   private int savepoint;
   private int transactions;
@@ -67,7 +69,9 @@ final class StepExecution implements BranchTask.Work {
       StepCodec.Content content,
       long commandBytes,
       int savepoint,
-      BranchMemory memory) {
+      BranchMemory memory,
+      ChunkSteps chunks) {
+    this.chunks = chunks;
     this.memory = memory;
     this.draft = draft;
     this.holder = holder;
@@ -92,7 +96,9 @@ final class StepExecution implements BranchTask.Work {
         || commandBytes + draft.bytes() + resultBytes > LOOP_BYTES
         || transactions >= LOOP_TRANSACTIONS
         || draft.changesDatabases()
-        || (unadopted.isEmpty() && commands.needWorker(nextRuns()));
+        || (unadopted.isEmpty()
+            && (operations.get(results.size()) instanceof Operation.Chunked
+                || commands.needWorker(nextRuns())));
   }
 
   /// The commands of the next transaction.
@@ -116,6 +122,10 @@ final class StepExecution implements BranchTask.Work {
 
   @Override
   public void begin(TxnRunner runner, long nowMs) {
+    if (unadopted.isEmpty() && chunks.stages(List.of(operations.get(results.size())))) {
+      chunks.beginStaging(runner);
+      return;
+    }
     runner.beginWritable(nowMs); // a step is rolled back, so it needs no lease
     if (caller.keepsAccessClock()) {
       runner.txn().keepAccessClock();
@@ -181,6 +191,8 @@ final class StepExecution implements BranchTask.Work {
       }
       case Operation.RunBorrowing(Run run, List<Bytes> borrowed) ->
           List.of(runBorrowing(txn, scratch, run, borrowed));
+      case Operation.Chunked(ChunkOperation operation) ->
+          List.of(chunks.execute(operation, txn, holder, commands));
       case Operation.Adopt(Bytes changes) -> {
         adopt(txn, changes);
         yield List.of(Item.NONE);

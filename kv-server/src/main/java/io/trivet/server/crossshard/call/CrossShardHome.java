@@ -1,5 +1,6 @@
 package io.trivet.server.crossshard.call;
 
+import io.trivet.server.command.ChunkLimits;
 import io.trivet.server.crossshard.host.LoopScheduler;
 import io.trivet.server.crossshard.host.RunningShard;
 import io.trivet.server.crossshard.protocol.RequestMemory;
@@ -34,7 +35,8 @@ public final class CrossShardHome {
             shard.shard(),
             server.storage().databases(),
             server.clock()::wallMs,
-            new SplittableRandom());
+            new SplittableRandom(),
+            () -> ChunkLimits.of(server));
     HomeRequests requests =
         new HomeRequests(
             shard.transactions(), new LoopScheduler(shard.loop(), server.clock()), home);

@@ -28,6 +28,11 @@ public interface Execution {
   /// message, so MSET needs only one.
   void runLast(Map<Integer, Step> steps, Consumer<Map<Integer, Bytes>> results);
 
+  /// Like [#run], for one of the many rounds that move a large value (ADR 0115). Its results must
+  /// be small and must not be kept. It waits for no turn, and its time does not count toward the
+  /// attempt's limit.
+  void runChunk(Map<Integer, Step> steps, Consumer<Map<Integer, Bytes>> results);
+
   /// Charges what the request keeps of its results until the attempt ends, or releases that if the
   /// bytes are negative. Encoded steps and results are charged automatically, during their round.
   ///

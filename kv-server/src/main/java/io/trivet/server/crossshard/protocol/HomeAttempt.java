@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class HomeAttempt implements Execution {
   private static final Step NO_STEP = new Step(List.of(), Bytes.EMPTY);
 
+  /// Chunk rounds may add so much to the time limit, so that a script that loops over them ends.
+  private static final long MAX_CHUNKS_NS = MILLISECONDS.toNanos(3_600_000);
+
   private enum State {
     IDLE,
     RUNNING,
@@ -46,6 +49,8 @@ final class HomeAttempt implements Execution {
   private State state = State.IDLE;
   private int rounds;
   private boolean isLastRound;
+  private boolean isChunkRound;
+  private long chunksNs;
   private ArrayDeque<Map<Integer, Execute>> waves = new ArrayDeque<>();
   private Map<Integer, Bytes> results = new TreeMap<>();
   private Runnable afterWaves = () -> {};
@@ -105,6 +110,22 @@ final class HomeAttempt implements Execution {
   @Override
   public void runLast(Map<Integer, Step> steps, Consumer<Map<Integer, Bytes>> done) {
     whenIdle(() -> startRound(steps, true, done));
+  }
+
+  @Override
+  public void runChunk(Map<Integer, Step> steps, Consumer<Map<Integer, Bytes>> done) {
+    whenIdle(() -> {
+      long startedNs = context.nowNs();
+      isChunkRound = true;
+      startRound(
+          steps,
+          false,
+          chunk -> {
+            isChunkRound = false;
+            chunksNs = Math.min(MAX_CHUNKS_NS, chunksNs + context.nowNs() - startedNs);
+            done.accept(chunk);
+          });
+    });
   }
 
   @Override
@@ -203,7 +224,11 @@ final class HomeAttempt implements Execution {
 
   /// Counts a result, or ends the attempt.
   private boolean keeps(Bytes result) {
-    roundResultBytes += result.length();
+    if (isChunkRound) {
+      stepBytes += result.length();
+    } else {
+      roundResultBytes += result.length();
+    }
     return charge();
   }
 
@@ -315,7 +340,7 @@ final class HomeAttempt implements Execution {
     long limitNs = MILLISECONDS.toNanos(context.limits().executionMs());
     if (silent != null) {
       request.refused(new Refusal.Unavailable(silent));
-    } else if (!mayWait && context.isDue(executingSinceNs + limitNs)) {
+    } else if (!mayWait && context.isDue(executingSinceNs + chunksNs + limitNs)) {
       request.refused(new Outcome.TimedOut());
     } else {
       votes.sendHeartbeatsIfDue();

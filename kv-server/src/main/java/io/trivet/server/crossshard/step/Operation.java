@@ -40,4 +40,7 @@ public sealed interface Operation {
   ///
   /// @param changes from [StepResult#changes]; those of other shards' keys are ignored
   record Adopt(Bytes changes) implements Operation {}
+
+  /// A part of a command that runs in chunks, from peer version 4 on.
+  record Chunked(ChunkOperation operation) implements Operation {}
 }

@@ -76,6 +76,11 @@ public final class StepBuilder {
     add(new Operation.Adopt(changes));
   }
 
+  /// Adds an [Operation.Chunked].
+  public int chunked(ChunkOperation operation) {
+    return add(new Operation.Chunked(operation));
+  }
+
   private int add(Operation operation) {
     operations.add(operation);
     return operations.size() - 1;

@@ -22,6 +22,15 @@ import java.util.List;
 ///  6 RunBorrowing  run | list of bytes
 ///  7 Adopt         bytes
 ///  8 DryRun        run
+///
+///  From peer version 4 on:
+///  16 Describe     run
+///  17 Read         database u32 | key bytes | from u64 | to u64 | chunkBytes u32
+///  18 Probe        database u32 | key bytes | chunk bytes
+///  19 Begin        run | chunkBytes u32
+///  20 Write        source u32 | chunk bytes
+///  21 Merge
+///  22 Finish       run | expiresAtMs u64
 /// ```
 ///
 /// Persistent: never change, never reuse. A new type needs a new peer version.
@@ -34,6 +43,13 @@ public final class StepCodec {
   private static final int RUN_BORROWING = 6;
   private static final int ADOPT = 7;
   private static final int DRY_RUN = 8;
+  private static final int DESCRIBE = 16;
+  private static final int READ = 17;
+  private static final int PROBE = 18;
+  private static final int BEGIN = 19;
+  private static final int WRITE = 20;
+  private static final int MERGE = 21;
+  private static final int FINISH = 22;
 
   /// What [Step#commands] holds.
   public record Content(Caller caller, List<Operation> operations) {}
@@ -63,6 +79,27 @@ public final class StepCodec {
         out.list(borrowed, FieldEncoder::bytes);
       }
       case Operation.Adopt(Bytes changes) -> out.u8(ADOPT).bytes(changes);
+      case Operation.Chunked(ChunkOperation chunked) -> write(out, chunked);
+    }
+  }
+
+  private static void write(FieldEncoder out, ChunkOperation operation) {
+    switch (operation) {
+      case ChunkOperation.Describe(Operation.Run run) -> write(out.u8(DESCRIBE), run);
+      case ChunkOperation.Read(int database, Bytes key, long from, long to, int chunkBytes) ->
+          out.u8(READ).u32(database).bytes(key).u64(from).u64(to).u32(chunkBytes);
+      case ChunkOperation.Probe(int database, Bytes key, Bytes chunk) ->
+          out.u8(PROBE).u32(database).bytes(key).bytes(chunk);
+      case ChunkOperation.Begin(Operation.Run run, int chunkBytes) -> {
+        write(out.u8(BEGIN), run);
+        out.u32(chunkBytes);
+      }
+      case ChunkOperation.Write(int source, Bytes chunk) -> out.u8(WRITE).u32(source).bytes(chunk);
+      case ChunkOperation.Merge _ -> out.u8(MERGE);
+      case ChunkOperation.Finish(Operation.Run run, long expiresAtMs) -> {
+        write(out.u8(FINISH), run);
+        out.u64(expiresAtMs);
+      }
     }
   }
 
@@ -92,6 +129,20 @@ public final class StepCodec {
       case EXPORT -> new Operation.Export(in.u32(), in.bytes(), in.flag());
       case RUN_BORROWING -> new Operation.RunBorrowing(run(in), in.list(FieldDecoder::bytes));
       case ADOPT -> new Operation.Adopt(in.bytes());
+      default -> new Operation.Chunked(chunkOperation(type, in));
+    };
+  }
+
+  private static ChunkOperation chunkOperation(int type, FieldDecoder in)
+      throws MalformedTransactionException {
+    return switch (type) {
+      case DESCRIBE -> new ChunkOperation.Describe(run(in));
+      case READ -> new ChunkOperation.Read(in.u32(), in.bytes(), in.u64(), in.u64(), in.u32());
+      case PROBE -> new ChunkOperation.Probe(in.u32(), in.bytes(), in.bytes());
+      case BEGIN -> new ChunkOperation.Begin(run(in), in.u32());
+      case WRITE -> new ChunkOperation.Write(in.u32(), in.bytes());
+      case MERGE -> new ChunkOperation.Merge();
+      case FINISH -> new ChunkOperation.Finish(run(in), in.u64());
       default -> throw new MalformedTransactionException("unknown operation " + type);
     };
   }

@@ -79,7 +79,7 @@ public record StepResult(List<Item> items) {
         code == 0 ? null : ValueType.ofCode(code), ((Reply.Int64) fields.getLast()).value());
   }
 
-  /// The result of an [Operation.Export].
+  /// The result of an [Operation.Export], or the chunk of a [ChunkOperation]; empty for none.
   public Bytes exported(int index) {
     return bytes(index);
   }

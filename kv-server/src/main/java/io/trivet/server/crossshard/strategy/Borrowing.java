@@ -54,7 +54,12 @@ final class Borrowing {
             sizes.merge(
                 planner.shardOf(inputs.get(i)), results.get(i).keyInfo().bytes(), Long::sum);
           }
-          return exportTo(Collections.max(sizes.entrySet(), Map.Entry.comparingByValue()).getKey());
+          int largest = Collections.max(sizes.entrySet(), Map.Entry.comparingByValue()).getKey();
+          sizes.remove(largest);
+          Plan chunked =
+              Chunking.plan(
+                  planner, call, sizes.values().stream().mapToLong(Long::longValue).sum());
+          return chunked != null ? chunked : exportTo(largest);
         });
   }
 

@@ -26,10 +26,10 @@ final class CommandRounds {
   private final Planner planner;
 
   /// Commands of this caller.
-  CommandRounds(Execution execution, Caller caller, HomeShard home) {
+  CommandRounds(Execution execution, Caller caller, HomeShard home, ChunkMode chunkMode) {
     this.execution = execution;
     this.caller = caller;
-    this.planner = new Planner(home, execution.ranges());
+    this.planner = new Planner(home, execution.ranges(), chunkMode);
   }
 
   Planner planner() {
@@ -114,6 +114,7 @@ final class CommandRounds {
     private void send() {
       Steps steps = new Steps(caller);
       boolean isLast = true;
+      boolean isChunk = plans.get(replies.size()) instanceof Plan.Round first && first.isChunk();
       for (int i = replies.size(); i < plans.size() && isLast; i++) {
         if (plans.get(i) instanceof Plan.Round round) {
           int command = i;
@@ -126,11 +127,13 @@ final class CommandRounds {
       Consumer<Map<Integer, Bytes>> receiver =
           results -> {
             roundBytes = 0;
-            if (steps.deliver(results, this::received)) {
+            if (steps.deliver(results, bytes -> isChunk || received(bytes))) {
               advance();
             }
           };
-      if (isLast && endsAttempt) {
+      if (isChunk) {
+        execution.runChunk(steps.build(), receiver);
+      } else if (isLast && endsAttempt) {
         execution.runLast(steps.build(), receiver);
       } else {
         execution.run(steps.build(), receiver);

@@ -39,6 +39,7 @@ final class CommandTransaction implements CrossShardRequest {
   private final Receipt receipt;
   private final Consumer<Answer> answered;
   private final List<Command> commands = new ArrayList<>();
+  private final ChunkMode chunkMode = new ChunkMode();
   private final boolean isExec;
   private final boolean hasScript;
   private Reply reply = Reply.NONE;
@@ -115,6 +116,12 @@ final class CommandTransaction implements CrossShardRequest {
 
   @Override
   public boolean retriesAfter(Outcome refusal) {
+    if (refusal instanceof Outcome.TooLarge
+        && !isBatch()
+        && home.chunkLimits().get() != null
+        && chunkMode.turnOn()) {
+      return true;
+    }
     return hasScript
         && (refusal instanceof Outcome.TooLarge || refusal instanceof Outcome.Rejected)
         && scripts.stopPredicting();
@@ -122,7 +129,11 @@ final class CommandTransaction implements CrossShardRequest {
 
   @Override
   public boolean waitsForShards() {
-    return !(request instanceof ReceivedRequest.Exec exec && exec.isBatch());
+    return !isBatch();
+  }
+
+  private boolean isBatch() {
+    return request instanceof ReceivedRequest.Exec exec && exec.isBatch();
   }
 
   @Override
@@ -159,7 +170,7 @@ final class CommandTransaction implements CrossShardRequest {
 
     Attempt(Execution execution) {
       this.execution = execution;
-      this.rounds = new CommandRounds(execution, request.caller(), home);
+      this.rounds = new CommandRounds(execution, request.caller(), home, chunkMode);
     }
 
     void advance() {
@@ -170,7 +181,7 @@ final class CommandTransaction implements CrossShardRequest {
       } else if (rest.getFirst().isScript()) {
         Call call = Objects.requireNonNull(rest.getFirst().call());
         ScriptRounds ofScript =
-            new ScriptRounds(execution, request.caller(), home, rest.size() == 1);
+            new ScriptRounds(execution, request.caller(), home, chunkMode, rest.size() == 1);
         scripts.start(ofScript, call, this::addOfScript, this::rollBack);
       } else {
         List<Plan> plans = rest.stream().takeWhile(c -> !c.isScript()).map(this::plan).toList();

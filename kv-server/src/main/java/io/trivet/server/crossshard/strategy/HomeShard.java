@@ -1,9 +1,18 @@
 package io.trivet.server.crossshard.strategy;
 
+import io.trivet.server.command.ChunkLimits;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// The shard that coordinates a request.
 ///
 /// @param databases how many the server has
-public record HomeShard(int number, int databases, LongSupplier wallMs, RandomGenerator random) {}
+/// @param chunkLimits see [ChunkLimits#of]
+public record HomeShard(
+    int number,
+    int databases,
+    LongSupplier wallMs,
+    RandomGenerator random,
+    Supplier<@Nullable ChunkLimits> chunkLimits) {}

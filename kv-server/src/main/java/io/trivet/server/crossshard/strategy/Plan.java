@@ -25,8 +25,14 @@ sealed interface Plan {
   ///
   /// @param isLast whether `next` never returns another round
   /// @param next gets one result per part; may throw the command's `CommandError`
-  record Round(List<Part> parts, boolean isLast, Function<List<Result>, Plan> next)
-      implements Plan {}
+  /// @param isChunk see [io.trivet.server.crossshard.protocol.Execution#runChunk]
+  record Round(List<Part> parts, boolean isLast, boolean isChunk, Function<List<Result>, Plan> next)
+      implements Plan {
+    /// An ordinary round.
+    Round(List<Part> parts, boolean isLast, Function<List<Result>, Plan> next) {
+      this(parts, isLast, false, next);
+    }
+  }
 
   /// One operation on one shard.
   ///

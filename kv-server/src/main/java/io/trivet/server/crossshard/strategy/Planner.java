@@ -26,10 +26,12 @@ import java.util.stream.IntStream;
 final class Planner {
   private final HomeShard home;
   private final ShardRanges ranges;
+  private final ChunkMode chunkMode;
 
-  Planner(HomeShard home, ShardRanges ranges) {
+  Planner(HomeShard home, ShardRanges ranges, ChunkMode chunkMode) {
     this.home = home;
     this.ranges = ranges;
+    this.chunkMode = chunkMode;
   }
 
   HomeShard home() {
@@ -79,6 +81,12 @@ final class Planner {
   }
 
   Plan plan(Call call) {
+    Plan chunked = chunkMode.appliesTo(call) ? Chunking.plan(this, call, Long.MAX_VALUE) : null;
+    return chunked != null ? chunked : planWhole(call);
+  }
+
+  /// The plan of a call whose values are not known to be large.
+  Plan planWhole(Call call) {
     if (call.spec().selectsDatabase()) {
       return new Plan.Done(selectReply(call));
     }
@@ -130,7 +138,7 @@ final class Planner {
         .orElseThrow();
   }
 
-  private boolean isInOneShard(Call call) {
+  boolean isInOneShard(Call call) {
     return keys(call).stream().mapToInt(this::shardOf).distinct().count() <= 1;
   }
 

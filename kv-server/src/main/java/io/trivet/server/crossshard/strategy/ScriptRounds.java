@@ -23,13 +23,20 @@ public final class ScriptRounds {
   private final Execution execution;
   private final Caller client;
   private final HomeShard home;
+  private final ChunkMode chunkMode;
   private final boolean endsAttempt;
 
   /// @param endsAttempt whether no command of an EXEC follows the script
-  ScriptRounds(Execution execution, Caller client, HomeShard home, boolean endsAttempt) {
+  ScriptRounds(
+      Execution execution,
+      Caller client,
+      HomeShard home,
+      ChunkMode chunkMode,
+      boolean endsAttempt) {
     this.execution = execution;
     this.client = client;
     this.home = home;
+    this.chunkMode = chunkMode;
     this.endsAttempt = endsAttempt;
   }
 
@@ -82,6 +89,6 @@ public final class ScriptRounds {
 
   private CommandRounds rounds(boolean allowsOom) {
     return new CommandRounds(
-        execution, new Caller(client.keepsAccessClock(), true, allowsOom), home);
+        execution, new Caller(client.keepsAccessClock(), true, allowsOom), home, chunkMode);
   }
 }

@@ -65,10 +65,25 @@ final class StepCodecTest {
     return step.build();
   }
 
+  private static Bytes chunkedStep() {
+    StepBuilder step = new StepBuilder(Caller.PLAIN);
+    Operation.Run run = new Operation.Run(1, "copy", Request.of("COPY", "k", ""));
+    List.of(
+            new ChunkOperation.Describe(run),
+            new ChunkOperation.Read(1, KEY, 2, 3, 4),
+            new ChunkOperation.Probe(1, KEY, Bytes.EMPTY),
+            new ChunkOperation.Begin(run, 4),
+            new ChunkOperation.Write(5, KEY),
+            new ChunkOperation.Merge(),
+            new ChunkOperation.Finish(run, 6))
+        .forEach(step::chunked);
+    return step.build().commands();
+  }
+
   @Test
   void bytesMatchTheGoldenFile() throws IOException {
     List<String> lines =
-        Stream.of(step().commands(), RESULT.encode())
+        Stream.of(step().commands(), RESULT.encode(), chunkedStep())
             .map(each -> HexFormat.of().formatHex(each.array()))
             .toList();
     if (System.getProperty("rewrite") != null) {
@@ -80,6 +95,7 @@ final class StepCodecTest {
   @Test
   void readsBackWhatWasWritten() throws MalformedTransactionException {
     assertThat(StepCodec.encode(StepCodec.decode(step().commands()))).isEqualTo(step().commands());
+    assertThat(StepCodec.encode(StepCodec.decode(chunkedStep()))).isEqualTo(chunkedStep());
     assertThat(step().claims()).containsExactly(new Claim.Key(2, KEY, false));
     StepResult result = StepResult.decode(RESULT.encode());
     assertThat(result).isEqualTo(RESULT);
@@ -89,7 +105,7 @@ final class StepCodecTest {
 
   /// Every truncation, and every single-byte change, of both samples.
   static Stream<byte[]> corrupted() {
-    return Stream.of(step().commands().array(), RESULT.encode().array())
+    return Stream.of(step().commands().array(), RESULT.encode().array(), chunkedStep().array())
         .flatMap(sample ->
             IntStream.range(1, sample.length)
                 .boxed()
@@ -106,7 +122,7 @@ final class StepCodecTest {
   }
 
   static Stream<byte[]> samples() {
-    return Stream.of(step().commands().array(), RESULT.encode().array());
+    return Stream.of(step().commands().array(), RESULT.encode().array(), chunkedStep().array());
   }
 
   @MethodSource("samples")

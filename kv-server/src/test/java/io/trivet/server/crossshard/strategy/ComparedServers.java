@@ -64,6 +64,16 @@ final class ComparedServers implements AutoCloseable {
     shardSubscribers = cluster.shards.stream().map(shard -> prepare(shard.node)).toList();
   }
 
+  /// Makes the shards process all but the smallest values in chunks of about this size. No set is a
+  /// listpack then, whose order depends on how it was built and shows in SORT BY nosort.
+  void useChunks(int bytes) {
+    EncodingLimits limits =
+        new EncodingLimits(2, 8, 2, 2, 0, 8, 2, 8, 3000, 2, 4096).with(0, SMALL.pages());
+    single.limits(limits);
+    cluster.shards.forEach(shard -> shard.node.limits(limits));
+    cluster.useChunks(bytes);
+  }
+
   private NodeClient prepare(NodeFixture node) {
     if (seed % 4 >= 2) {
       node.limits(SMALL);

@@ -38,6 +38,16 @@ final class CrossShardDifferentialTest {
     }
   }
 
+  @Test
+  void theyAlsoDoWithValuesInChunks() {
+    for (long seed : TestSeeds.required(1).from(2)) {
+      try (ComparedServers servers = new ComparedServers((int) seed)) {
+        servers.useChunks(seed % 3 == 0 ? 120 : 1);
+        run(servers, new SplittableRandom(seed));
+      }
+    }
+  }
+
   private static void run(ComparedServers servers, SplittableRandom random) {
     RandomCommands commands = new RandomCommands(random);
     servers.exec(1, Stream.generate(commands::fill).limit(60).toList());

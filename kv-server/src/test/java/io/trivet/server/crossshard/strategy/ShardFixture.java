@@ -2,6 +2,7 @@ package io.trivet.server.crossshard.strategy;
 
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.AgentScheduler;
+import io.trivet.server.command.ChunkLimits;
 import io.trivet.server.crossshard.host.DraftBranch;
 import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.MalformedTransactionException;
@@ -78,7 +79,13 @@ final class ShardFixture implements ShardLog, AgentScheduler {
     } catch (MalformedTransactionException e) {
       throw new AssertionError(e);
     }
-    HomeShard home = new HomeShard(number, 16, node.clock()::wallMs, random.split());
+    HomeShard home =
+        new HomeShard(
+            number,
+            16,
+            node.clock()::wallMs,
+            random.split(),
+            () -> node.allowsFormat4() ? ChunkLimits.of(node.access()) : null);
     requests = new HomeRequests(transactions, this, home);
   }
 

@@ -84,6 +84,15 @@ final class ThreeShards implements AutoCloseable {
     return shards.get(number - 1);
   }
 
+  /// Activates peer version 4 with this `large-value-threshold`.
+  void useChunks(int bytes) {
+    for (ShardFixture shard : shards) {
+      shard.node.allowFormat4();
+      assertThat(shard.client.ask("CONFIG", "SET", "large-value-threshold", "" + bytes))
+          .isEqualTo("+OK\r\n");
+    }
+  }
+
   ShardFixture ownerOf(String key) {
     return shard(RANGES.shardOf(Bytes.utf8(key)));
   }

@@ -1,0 +1,99 @@
+package io.trivet.server.command;
+
+import io.trivet.raft.PeerVersions;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.server.config.MemoryOptions;
+import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.ServerAccess;
+import io.trivet.storage.txn.ChunkReader;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ValueType;
+import io.trivet.storage.value.ZSetValue;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/// The sizes from which commands process values in chunks (ADR 0115).
+///
+/// @param wholeBytes the largest result that a command builds in one transaction
+public record ChunkLimits(long wholeBytes) {
+  private static final int MAX_CHUNK_BYTES = 512 << 10;
+  private static final long MAX_WHOLE_BYTES = 256L << 20;
+
+  /// What an element takes on the heap beside its bytes while a result is built.
+  private static final int ELEMENT_BYTES = 48;
+
+  /// The current limits; null until every node has peer version 4.
+  public static @Nullable ChunkLimits of(ServerAccess server) {
+    ClusterAccess cluster = server.cluster();
+    ClusterMap map = cluster == null ? null : cluster.facts().map();
+    if (cluster != null && (map == null || map.peerVersion() < PeerVersions.WITH_LARGE_REQUESTS)) {
+      return null;
+    }
+    long configured = server.config().get(MemoryOptions.LARGE_VALUE_THRESHOLD);
+    if (configured > 0) {
+      return new ChunkLimits(configured);
+    }
+    long bytes = Math.min(Runtime.getRuntime().maxMemory() / 8, memoryBytes(server) / 4);
+    return new ChunkLimits(Math.clamp(bytes, MAX_CHUNK_BYTES, MAX_WHOLE_BYTES));
+  }
+
+  /// What a shard's keys and values may take.
+  public static long memoryBytes(ServerAccess server) {
+    long limit = server.storage().keyspaceLimitBytes();
+    return limit > 0 ? limit : Long.MAX_VALUE;
+  }
+
+  /// The size of a chunk. Smaller values travel whole.
+  public int chunkBytes() {
+    return (int) Math.min(wholeBytes, MAX_CHUNK_BYTES);
+  }
+
+  /// The limits where a result must also fit into a draft of this size.
+  public ChunkLimits within(long draftBytes) {
+    return new ChunkLimits(Math.clamp(draftBytes, chunkBytes(), wholeBytes));
+  }
+
+  /// Whether a command may store more than [#wholeBytes], and could do that in chunks. This is no
+  /// access.
+  ///
+  /// @throws io.trivet.storage.keyspace.ColdMissException if a source must be loaded first
+  public boolean areExceededBy(ChunkedCommand command, KeyspaceTxn txn) {
+    if (!(command.output() instanceof ChunkedCommand.Store) || !txn.keyspace().allowsFormat4()) {
+      return false;
+    }
+    return switch (command) {
+      case ChunkedCommand.Transfer transfer -> copyableBytes(transfer.source(), txn) > wholeBytes;
+      case ChunkedCommand.Combination combination -> resultBytes(combination, txn) > wholeBytes;
+    };
+  }
+
+  private static long copyableBytes(Bytes key, KeyspaceTxn txn) {
+    ChunkReader reader = txn.type(key) == null ? null : new ChunkReader(txn, key);
+    return reader != null && reader.isCopyable() ? reader.bytes() : 0;
+  }
+
+  private static long resultBytes(ChunkedCommand.Combination command, KeyspaceTxn txn) {
+    LongStream sizes = command.sources().stream().mapToLong(key -> usedBytes(command, key, txn));
+    return switch (command.join()) {
+      case UNION -> command.type() == ValueType.STRING ? sizes.max().orElse(0) : sizes.sum();
+      case INTERSECTION -> sizes.min().orElse(0);
+      case DIFFERENCE -> sizes.findFirst().orElse(0);
+    };
+  }
+
+  private static long usedBytes(ChunkedCommand.Combination command, Bytes key, KeyspaceTxn txn) {
+    ValueType type = txn.type(key);
+    if (type == null || !command.accepts(type)) {
+      return 0;
+    }
+    ChunkReader reader = new ChunkReader(txn, key);
+    long count = reader.elementCount();
+    long bytes = (type == command.type() ? 1 : 2) * reader.bytes() + ELEMENT_BYTES * count;
+    Function<ZSetValue, IndexRange> ranks = command.ranks();
+    return ranks != null && txn.collection(key) instanceof ZSetValue zset
+        ? bytes / count * ranks.apply(zset).size()
+        : bytes;
+  }
+}

@@ -1,0 +1,193 @@
+package io.trivet.server.crossshard.strategy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.server.reply.ErrorText;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Commands whose values travel in chunks of a few elements (ADR 0115).
+final class ChunkingTest {
+  private static final int CHUNK_BYTES = 300;
+
+  private static final String COMMANDS =
+      """
+      RENAME {a}list {b}list
+      COPY {b}list {c}list DB 1
+      RENAMENX {a}hash {b}list
+      RENAMENX {a}hash {c}hash
+      COPY {a}bits {c}bits; MOVE {c}bits 1; COPY {a}bits {c}bits; APPEND {c}bits x
+      SINTER {c}few {a}set {b}set
+      SDIFF {c}few {a}set {b}set
+      SINTERCARD 2 {a}set {b}set LIMIT 7
+      ZUNION 3 {a}zset {b}set {c}few WEIGHTS 0.1 0.2 0.3 WITHSCORES
+      ZINTERSTORE {c}out 3 {a}zset {b}set {a}zset WEIGHTS 1 -1 0 AGGREGATE MIN
+      ZDIFFSTORE {c}out 2 {a}zset {c}few
+      ZRANGESTORE {b}out {a}zset +inf 3 BYSCORE REV LIMIT 2 30
+      SUNIONSTORE {c}out {a}set {b}list
+      SDIFFSTORE {c}out {a}set {b}set {a}set
+      SADD {b}set new; SUNIONSTORE {a}set {a}set {b}set; SREM {a}set m1; RENAME {a}set {a}moved; SCARD {a}moved
+      COPY {a}zset {b}copy; ZREMRANGEBYRANK {b}copy 0 -1; COPY {a}zset {b}copy; SWAPDB 0 1; DBSIZE; SWAPDB 0 1
+      BITOP NOT {c}out {a}bits
+      """;
+
+  private static List<String> data() {
+    return List.of(
+        "RPUSH {a}list" + repeat(0, 60, " %d x"),
+        "HSET {a}hash" + repeat(0, 40, " f%d value"),
+        "HPEXPIRE {a}hash 500 FIELDS 20" + repeat(0, 20, " f%d"),
+        "SADD {a}set" + repeat(0, 60, " m%d"),
+        "SADD {b}set" + repeat(30, 100, " m%d"),
+        "SADD {c}few m40 other",
+        "ZADD {a}zset inf m50 -inf m51" + repeat(0, 50, " %1$d m%1$d"),
+        "EXPIRE {a}zset 1000",
+        "SET {a}bits " + repeat(0, 2500, "%d"),
+        "SET {b}bits " + repeat(0, 1500, "%x"));
+  }
+
+  private static String repeat(int from, int to, String format) {
+    return IntStream.range(from, to).mapToObj(format::formatted).collect(Collectors.joining());
+  }
+
+  private static List<List<String>> words(Stream<String> lines) {
+    return lines.map(line -> List.of(line.split(" "))).toList();
+  }
+
+  private static ThreeShards cluster() {
+    ThreeShards cluster = new ThreeShards();
+    cluster.useChunks(CHUNK_BYTES);
+    cluster.shards.forEach(shard -> shard.node.limits(ComparedServers.SMALL));
+    data().forEach(cluster::local);
+    return cluster;
+  }
+
+  private static long sweep(ThreeShards cluster) {
+    return cluster.shards.stream().mapToLong(shard -> shard.node.sweepStaged()).sum();
+  }
+
+  @Test
+  void repliesEventsAndDataAreThoseOfOneServer() {
+    try (ComparedServers servers = new ComparedServers(2)) {
+      servers.useChunks(CHUNK_BYTES);
+      servers.exec(1, words(data().stream()));
+      Stream<String> bitOps =
+          Stream.of("AND", "OR", "XOR", "DIFF", "DIFF1", "ANDOR", "ONE")
+              .map("BITOP %s {c}out {b}bits {a}bits {c}bits"::formatted);
+      for (String line : Stream.concat(COMMANDS.lines(), bitOps).toList()) {
+        servers.exec(1 + line.length() % 3, words(Stream.of(line.split("; "))));
+        servers.compareData();
+      }
+      servers.pass(600);
+      servers.exec(1, words(Stream.of("HLEN {c}hash")));
+    }
+  }
+
+  @Test
+  void aSmallSourceIsSentToTheLargeOnes() {
+    try (ThreeShards cluster = cluster()) {
+      cluster.local("SADD {a}set" + repeat(0, 2000, " a%d"));
+      cluster.local("SADD {b}set" + repeat(0, 2000, " b%d"));
+      cluster.ownerOf("{a}").node.evictPages("{a}set");
+
+      assertThat(cluster.run(2, "SINTER {a}set {b}set {c}few").text()).isEqualTo("m40");
+      assertThat(cluster.sentBytes).isLessThan(3000);
+    }
+  }
+
+  @Test
+  void aStagedValueIsInvisibleAndGoesWithItsAttempt() {
+    try (ThreeShards cluster = cluster()) {
+      List<String> before = cluster.contents();
+      ThreeShards.Started rename = cluster.start(2, "RENAME {a}zset {b}new");
+      while (sweep(cluster) == 0) {
+        assertThat(rename.answer).isNull();
+        step(cluster);
+      }
+
+      assertThat(cluster.contents()).isEqualTo(before);
+      assertThat(cluster.shard(1).client.ask("SET", "{b}other", "v")).isEqualTo("+OK\r\n");
+      rename.command.cancel();
+      cluster.settle();
+      assertThat(cluster.local("DEL {b}other {b}new")).isEqualTo(":1");
+      assertThat(cluster.contents()).isEqualTo(before);
+      assertThat(sweep(cluster)).isZero();
+    }
+  }
+
+  private static void step(ThreeShards cluster) {
+    cluster.deliver();
+    cluster.shards.forEach(shard -> shard.node.settle());
+  }
+
+  @Test
+  void aTransferOfColdPagesMayOutlastTheTimeLimit() {
+    try (ThreeShards cluster = cluster()) {
+      cluster.local("RPUSH {a}list" + repeat(0, 600, " %d"));
+      String elements = cluster.local("LRANGE {a}list 0 -1");
+      cluster.ownerOf("{a}").node.evictPages("{a}list");
+      long startedMs = cluster.clock.wallMs();
+      ThreeShards.Started rename = cluster.start(2, "RENAME {a}list {b}new");
+      while (rename.answer == null) {
+        step(cluster);
+        cluster.clock.advanceMs(50);
+      }
+      cluster.settle();
+
+      assertThat(rename.text()).isEqualTo("+OK");
+      assertThat(cluster.clock.wallMs() - startedMs).isGreaterThan(30_000);
+      assertThat(cluster.local("LRANGE {b}new 0 -1")).isEqualTo(elements);
+    }
+  }
+
+  /// Each shard fails before each message in turn, and its successor sweeps at once.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void aFailoverAtAnyPointLeavesTheWholeValueUnderOneKey(int failing) {
+    try (ThreeShards cluster = cluster()) {
+      boolean wasRunning = true;
+      for (int messages = 0; wasRunning; messages++) {
+        cluster.local("ZADD {a}old" + repeat(0, 5, " %1$d %1$040d"));
+        String members = cluster.local("ZRANGE {a}old 0 -1 WITHSCORES");
+        cluster.sent.clear();
+        ThreeShards.Started rename = cluster.start(2, "RENAME {a}old {b}new");
+        while (cluster.sent.size() < messages && rename.answer == null) {
+          step(cluster);
+        }
+        wasRunning = rename.answer == null;
+        cluster.failOver(failing);
+        sweep(cluster);
+        for (int i = 0; i < 3; i++) {
+          cluster.settle();
+          cluster.clock.advanceMs(600);
+        }
+        cluster.settle();
+
+        String holder = rename.answer instanceof Answer.Reroute ? "{a}old" : "{b}new";
+        assertThat(cluster.local("ZRANGE " + holder + " 0 -1 WITHSCORES"))
+            .as("message %d", messages)
+            .isEqualTo(members);
+        assertThat(cluster.run(2, "DEL {a}old {b}new").text()).isEqualTo(":1");
+        assertThat(sweep(cluster)).isZero();
+      }
+    }
+  }
+
+  @Test
+  void aFullDiskOrMemoryRefusesTheCommandWithoutEffect() {
+    try (ThreeShards cluster = cluster()) {
+      List<String> before = cluster.contents();
+      cluster.shard(1).node.diskShort(true);
+      assertThat(cluster.run(2, "RENAME {a}zset {b}set").text())
+          .isEqualTo("-" + ErrorText.DISK_RESERVE.text());
+      cluster.shard(1).node.diskShort(false);
+      cluster.shard(1).node.memoryRoom(0);
+      assertThat(cluster.run(2, "SUNIONSTORE {b}set {a}set {b}set").text()).startsWith("-OOM");
+      assertThat(cluster.contents()).isEqualTo(before);
+    }
+  }
+}
