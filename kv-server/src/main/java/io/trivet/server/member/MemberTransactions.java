@@ -1,5 +1,8 @@
 package io.trivet.server.member;
 
+import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.server.crossshard.host.LoopScheduler;
+import io.trivet.server.crossshard.strategy.LibraryRepair;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.commit.ReplyGate;
@@ -41,7 +44,7 @@ record MemberTransactions(Node node, Listener listener, Services services, Store
     return Objects.requireNonNull(cluster.facts().shard(cluster.shard())).range();
   }
 
-  private ShardBranches branches(RunningShard shard) {
+  private ShardBranches branches(RunningShard shard) {shard.whenOpened(forcedEpoch -> repairLibraries(shard, forcedEpoch));
     KeyspaceBranches.Site site =
         new KeyspaceBranches.Site(shard.shard(), shard.slots(), shard.loop(), this::endBatch);
     return listener
@@ -49,7 +52,11 @@ record MemberTransactions(Node node, Listener listener, Services services, Store
         .branches(services.access(), site, node.shares().requests().budget());
   }
 
-  private void endBatch() {
+  private void repairLibraries(RunningShard shard, int forcedEpoch) {Keyspace keyspace = data.storage().keyspace();
+if (forcedEpoch != 0 && keyspace.isVolatile() && !keyspace.hasOlderPeers()) {
+new LibraryRepair(shard.shard(), forcedEpoch == shard.epoch(), shard.transactions(), new LoopScheduler(shard.loop(), node.clock()), node.shares().requests()).start();}}
+
+private void endBatch() {
     try {
       data.endBatch();
     } catch (LogFailedException _) {

@@ -1,5 +1,6 @@
 package io.trivet.server.crossshard.host;
 
+import java.util.function.IntConsumer;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.crossshard.protocol.MalformedTransactionException;
@@ -21,7 +22,8 @@ public final class RunningShard {
   private final int epoch;
   private final SlotRange slots;
   private final EventLoop loop;
-  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+  private final CompletableFuture<Integer> opened = new CompletableFuture<>();
+private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
   /// Confined to the loop; null until the start has returned.
   private @Nullable ShardTransactions transactions;
@@ -68,7 +70,13 @@ public final class RunningShard {
     loop.execute(RootTask.of(() -> action.accept(transactions())));
   }
 
-  /// Runs an action on the [#loop] after the epoch's requests have ended.
+  /// Runs an action on the [#loop] once the shard admits requests. It gets the last epoch that began
+/// with a loss of data, or 0.
+public void whenOpened(IntConsumer action) {var _ = opened.thenAccept(forcedEpoch -> execute(_ -> action.accept(forcedEpoch)));}
+
+void opened(int forcedEpoch) {opened.complete(forcedEpoch);}
+
+/// Runs an action on the [#loop] after the epoch's requests have ended.
   public void whenEnded(Runnable action) {
     var _ = ended.thenRunAsync(RootTask.of(action), loop);
   }
