@@ -1,8 +1,5 @@
 package io.trivet.server.member;
 
-import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.server.crossshard.host.LoopScheduler;
-import io.trivet.server.crossshard.strategy.LibraryRepair;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.commit.ReplyGate;
@@ -10,12 +7,15 @@ import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.crossshard.branch.KeyspaceBranches;
 import io.trivet.server.crossshard.host.FrameRunner;
+import io.trivet.server.crossshard.host.LoopScheduler;
 import io.trivet.server.crossshard.host.RunningShard;
 import io.trivet.server.crossshard.host.TransactionHost;
 import io.trivet.server.crossshard.protocol.ShardBranches;
+import io.trivet.server.crossshard.strategy.LibraryRepair;
 import io.trivet.server.failover.Interceptor;
 import io.trivet.server.net.Listener;
 import io.trivet.server.view.ClusterAccess;
+import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.log.LogFailedException;
 import java.util.Objects;
 
@@ -44,7 +44,8 @@ record MemberTransactions(Node node, Listener listener, Services services, Store
     return Objects.requireNonNull(cluster.facts().shard(cluster.shard())).range();
   }
 
-  private ShardBranches branches(RunningShard shard) {shard.whenOpened(forcedEpoch -> repairLibraries(shard, forcedEpoch));
+  private ShardBranches branches(RunningShard shard) {
+    shard.whenOpened(forcedEpoch -> repairLibraries(shard, forcedEpoch));
     KeyspaceBranches.Site site =
         new KeyspaceBranches.Site(shard.shard(), shard.slots(), shard.loop(), this::endBatch);
     return listener
@@ -52,11 +53,20 @@ record MemberTransactions(Node node, Listener listener, Services services, Store
         .branches(services.access(), site, node.shares().requests().budget());
   }
 
-  private void repairLibraries(RunningShard shard, int forcedEpoch) {Keyspace keyspace = data.storage().keyspace();
-if (forcedEpoch != 0 && keyspace.isVolatile() && !keyspace.hasOlderPeers()) {
-new LibraryRepair(shard.shard(), forcedEpoch == shard.epoch(), shard.transactions(), new LoopScheduler(shard.loop(), node.clock()), node.shares().requests()).start();}}
+  private void repairLibraries(RunningShard shard, int forcedEpoch) {
+    Keyspace keyspace = data.storage().keyspace();
+    if (forcedEpoch != 0 && keyspace.isVolatile() && !keyspace.hasOlderPeers()) {
+      new LibraryRepair(
+              shard.shard(),
+              forcedEpoch == shard.epoch(),
+              shard.transactions(),
+              new LoopScheduler(shard.loop(), node.clock()),
+              node.shares().requests())
+          .start();
+    }
+  }
 
-private void endBatch() {
+  private void endBatch() {
     try {
       data.endBatch();
     } catch (LogFailedException _) {

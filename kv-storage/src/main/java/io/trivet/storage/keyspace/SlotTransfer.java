@@ -7,6 +7,7 @@ import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.PagedForm;
+import java.util.List;
 import java.util.function.IntPredicate;
 
 /// Moves slots between two keyspaces without persistence, for a split (ADR 0121). It takes one step
@@ -15,6 +16,11 @@ import java.util.function.IntPredicate;
 /// Threads: the caller holds all slots of both keyspaces, or is their only user.
 public final class SlotTransfer {
   private SlotTransfer() {}
+
+  /// The space of each database, with which a target must be created.
+  public static List<Integer> spaces(Keyspace source) {
+    return source.databases().map().spaces();
+  }
 
   /// Moves the tables of some slots, except for those of flushed databases, and copies the function
   /// libraries and transaction records, which both halves of a split keep.

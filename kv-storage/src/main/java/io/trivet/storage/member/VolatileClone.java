@@ -109,8 +109,9 @@ public final class VolatileClone {
       return;
     }
     Keyspace source = parent.keyspace();
-    List<Integer> spaces = source.databases().map().spaces();
-    Keyspace keys = new Keyspace(source.databases().length(), source.hashSeed(), spaces);
+    List<Integer> spaces = SlotTransfer.spaces(source);
+    Keyspace keys =
+        new Keyspace(Math.max(source.databaseCount(), spaces.size()), source.hashSeed(), spaces);
     long version = SlotTransfer.run(source, keys, slot -> !trim.slots().contains(slot));
     if (version <= endSequence) {
       content =

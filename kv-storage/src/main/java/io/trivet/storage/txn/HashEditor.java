@@ -101,8 +101,9 @@ public final class HashEditor {
     boolean isRemoved = removeUnrecorded(field);
     if (!isRemoved) {
       effects.takeBack(mark, entry);
-    } else if (value.size() > 0 && value().size() == 0) {entry.hasUnmetFields(true); // only hidden fields are left, so the next use deletes the key
-}
+    } else if (value.size() > 0 && value().size() == 0) {
+      entry.hasUnmetFields(true); // only hidden fields are left, so the next use deletes the key
+    }
     return isRemoved;
   }
 

@@ -178,7 +178,8 @@ public final class HostedEpoch {
   /// The primary is about to serve; after the start, and never after [#stop].
   public void open() {
     appender.open();
-    host.registry().add(shard); shard.opened(forcedEpoch);
+    host.registry().add(shard);
+    shard.opened(forcedEpoch);
   }
 
   /// Every in-sync copy of an epoch has fsynced up to a sequence.

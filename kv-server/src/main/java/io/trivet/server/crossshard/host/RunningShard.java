@@ -1,6 +1,5 @@
 package io.trivet.server.crossshard.host;
 
-import java.util.function.IntConsumer;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.crossshard.protocol.MalformedTransactionException;
@@ -10,6 +9,7 @@ import io.trivet.server.thread.RootTask;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The commit protocol of a shard whose primary is on this node, for one epoch.
@@ -23,7 +23,7 @@ public final class RunningShard {
   private final SlotRange slots;
   private final EventLoop loop;
   private final CompletableFuture<Integer> opened = new CompletableFuture<>();
-private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
   /// Confined to the loop; null until the start has returned.
   private @Nullable ShardTransactions transactions;
@@ -70,13 +70,17 @@ private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     loop.execute(RootTask.of(() -> action.accept(transactions())));
   }
 
-  /// Runs an action on the [#loop] once the shard admits requests. It gets the last epoch that began
-/// with a loss of data, or 0.
-public void whenOpened(IntConsumer action) {var _ = opened.thenAccept(forcedEpoch -> execute(_ -> action.accept(forcedEpoch)));}
+  /// Runs an action on the [#loop] once the shard admits requests. It gets the last epoch that
+  /// began with a loss of data, or 0.
+  public void whenOpened(IntConsumer action) {
+    var _ = opened.thenAccept(forcedEpoch -> execute(_ -> action.accept(forcedEpoch)));
+  }
 
-void opened(int forcedEpoch) {opened.complete(forcedEpoch);}
+  void opened(int forcedEpoch) {
+    opened.complete(forcedEpoch);
+  }
 
-/// Runs an action on the [#loop] after the epoch's requests have ended.
+  /// Runs an action on the [#loop] after the epoch's requests have ended.
   public void whenEnded(Runnable action) {
     var _ = ended.thenRunAsync(RootTask.of(action), loop);
   }
