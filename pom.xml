@@ -78,12 +78,16 @@
     <native.rocksdb>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so</native.rocksdb>
     <native.lua>liblua5164.so,liblua51arm64.so</native.lua>
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
-    <!-- Half the CPU of a simulation goes to the optimising compiler; less inlining saves a fifth of all. -->
-    <jvm.simulation.flags>-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000</jvm.simulation.flags>
+    <!-- The optimizing compiler would double the CPU time of the quick tests. .ci/full enables it,
+         and less inlining then saves a fifth. Without it, the default code cache is too small. -->
+    <test.jit.level>1</test.jit.level>
+    <jvm.compiler.flags>-XX:TieredStopAtLevel=${test.jit.level} -XX:ReservedCodeCacheSize=240m -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000</jvm.compiler.flags>
     <!-- Two forks leave G1's threads no core. The initial heap keeps full collections rare,
          and they leave no garbage behind, because some tests measure the heap. -->
     <jvm.throughput.flags>-XX:+UseSerialGC -XX:InitialRAMPercentage=5 -XX:MarkSweepDeadRatio=0</jvm.throughput.flags>
-    <jvm.test.flags/>
+    <jvm.test.flags>${jvm.compiler.flags} ${jvm.throughput.flags}</jvm.test.flags>
+    <!-- Most tests run on one thread. -->
+    <test.forks>2</test.forks>
     <aws.hidden.variables>AWS_ACCESS_KEY_ID,AWS_SECRET_ACCESS_KEY,AWS_SESSION_TOKEN,AWS_PROFILE,AWS_ROLE_ARN,AWS_WEB_IDENTITY_TOKEN_FILE,AWS_CONTAINER_CREDENTIALS_RELATIVE_URI,AWS_CONTAINER_CREDENTIALS_FULL_URI,AWS_ENDPOINT_URL_S3,AWS_IGNORE_CONFIGURED_ENDPOINT_URLS</aws.hidden.variables>
     <!-- A test that needs S3 or STS replaces it with the address of its mock. -->
     <aws.closed.endpoint>http://127.0.0.1:0</aws.closed.endpoint>
@@ -354,6 +358,12 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For the runner of .ci/full, see docs/internals/adr/0114. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
@@ -385,6 +395,9 @@
               <!-- For a forked javac, which is short-lived and needs no short pauses. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseParallelGC</arg>
+              <!-- It would grow from 8 MB through many full collections. -->
+              <arg>-J-Xms512m</arg>
+              <arg>-J-XX:MetaspaceSize=256m</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -392,6 +405,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <forkCount>${test.forks}</forkCount>
             <!-- Here and not in junit-platform.properties, of which the test-jars would bring several. -->
             <properties>
               <configurationParameters>jazzer.hooks=${jazzer.hooks}</configurationParameters>
@@ -663,6 +677,7 @@
       </activation>
       <properties>
         <groups>none() | any()</groups>
+        <test.jit.level>4</test.jit.level>
       </properties>
     </profile>
 

@@ -1,4 +1,9 @@
-# Functions for .ci/run and .ci/full. Both source this file from the root of the project.
+# Definitions for the scripts in .ci, which source this file from the root of the project.
+
+cache=${XDG_CACHE_HOME:-~/.cache}/trivet
+
+# The releases from which the stage "upgrade" starts.
+releases=(b8b2bd16 e3ef2d31)
 
 fail() {
   echo "ci: $*" >&2

@@ -13,12 +13,6 @@
   <artifactId>kv-cli</artifactId>
   <description>The kv command.</description>
 
-  <properties>
-    <forkCount>2</forkCount>
-    <!-- These tests end before the optimising compiler has paid. -->
-    <jvm.test.flags>-XX:TieredStopAtLevel=1</jvm.test.flags>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.trivet</groupId>

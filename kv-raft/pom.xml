@@ -13,12 +13,6 @@
   <artifactId>kv-raft</artifactId>
   <description>Group configuration and cluster metadata as replicated state machines.</description>
 
-  <properties>
-    <!-- The long tests are simulations, on one thread each. -->
-    <forkCount>2</forkCount>
-    <jvm.test.flags>${jvm.simulation.flags}</jvm.test.flags>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.alipay.sofa</groupId>

@@ -15,9 +15,6 @@
 
   <properties>
     <lint.jit.level>4</lint.jit.level>
-    <!-- Most tests run on one thread. -->
-    <forkCount>2</forkCount>
-    <jvm.test.flags>${jvm.simulation.flags} ${jvm.throughput.flags}</jvm.test.flags>
   </properties>
 
   <dependencies>

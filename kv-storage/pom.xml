@@ -14,9 +14,6 @@
   <description>Native memory, keyspace, log, checkpoint, recovery.</description>
 
   <properties>
-    <!-- The long tests are simulations, on one thread each. -->
-    <forkCount>2</forkCount>
-    <jvm.test.flags>${jvm.simulation.flags} ${jvm.throughput.flags}</jvm.test.flags>
     <!-- What lays out native memory runs with every access checked; the simulations would take too long. -->
     <checked.tests>**/memory/*Test.java,**/key/*Test.java,**/table/*Test.java,**/keyspace/*Test.java,**/txn/*Test.java,**/page/*Test.java,**/value/*Test.java,**/cold/*Test.java,**/ReplayNeedsTest.java,**/DefragmenterTest.java</checked.tests>
   </properties>

@@ -2,6 +2,7 @@ package io.trivet.it.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.it.suite.Stage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -12,12 +13,11 @@ import org.junit.jupiter.api.Test;
 /// `mvn verify` leaves out tagged tests, so a tag that `.ci/full` does not know would drop a test.
 final class StagesTest {
   private static final Pattern TAG = Pattern.compile("^\\s*@Tag\\(\"([^\"]+)\"\\)");
-  private static final Pattern STAGES = Pattern.compile("^tagged_stages=\\((.*)\\)$");
 
   @Test
   void tagsOfTestsAreExactlyTheStagesOfTheFullCheck() {
     List<String> stages =
-        matches(STAGES, Path.of(".ci", "full")).flatMap(all -> Stream.of(all.split(" "))).toList();
+        Stream.of(Stage.values()).filter(Stage::isTag).map(Stage::toString).toList();
 
     assertThat(SourceTree.javaFiles().stream().flatMap(file -> matches(TAG, file)).distinct())
         .isNotEmpty()

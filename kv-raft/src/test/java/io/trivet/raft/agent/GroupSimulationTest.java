@@ -81,6 +81,7 @@ final class GroupSimulationTest {
   /// The positive control.
   @ParameterizedTest
   @EnumSource(mode = Mode.EXCLUDE, names = "NONE")
+  @Tag("controls")
   void isConvicted(Plant plant) {
     AssertionError found = null;
     for (long seed = Long.getLong("trivet.seed", 0L);

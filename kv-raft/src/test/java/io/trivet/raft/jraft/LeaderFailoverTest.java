@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// it means for a proposal.
 ///
 /// Three times in the build; -Dtrivet.failovers=N -Dtrivet.electionTimeoutMs=MS for a measurement.
+@Tag("servers")
 class LeaderFailoverTest {
 
   private static final int FAILOVERS = Integer.getInteger("trivet.failovers", 3);

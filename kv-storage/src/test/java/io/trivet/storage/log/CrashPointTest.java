@@ -12,13 +12,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Lets the log die, or its disk fail, at every single disk call of a scripted life, and checks
 /// that the next start gives back a prefix of what was appended that holds all that was promised.
 /// Then the same once more, with a crash in the recovery (I8, I17, I19).
+///
+/// The quick check samples the calls; `.ci/full seeds` tries them all.
 class CrashPointTest {
 
   private static final int STEPS = 300;
   private static final int SAMPLES = 4;
   private static final long SEED = 20261122;
 
-  /// For disk errors. A crash is always tried at every call.
   private static final int STRIDE = Integer.getInteger("trivet.crashStride", 7);
 
   /// What happens to the machine.
@@ -31,7 +32,7 @@ class CrashPointTest {
   @ParameterizedTest
   @EnumSource(SyncPolicy.class)
   void aCrashAtAnyDiskCallLosesNothingPromised(SyncPolicy policy) throws IOException {
-    sweep(SimFault.CRASH, policy, 1);
+    sweep(SimFault.CRASH, policy, STRIDE);
   }
 
   @ParameterizedTest

@@ -6,10 +6,13 @@ import static io.trivet.server.crossshard.protocol.SimOperation.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.agent.SimWorld;
+import io.trivet.testing.TestSeeds;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,20 +24,21 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// `-Dtrivet.seeds=N` runs more seeds, `-Dtrivet.seed=S` that one alone. With a negative seed,
 /// drafts are applied in batches.
 final class TransactionSimulationTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 25);
+  private static final TestSeeds SEEDS = TestSeeds.required(25);
   private static final int SEEDS_TO_CONVICT = 2_000;
 
   @Test
   void transactionsAreStrictlySerializableAndLeaveNothingBehind() {
-    Long only = Long.getLong("trivet.seed");
     Map<SimEvent, Long> events = new EnumMap<>(SimEvent.class);
-    for (long seed = only == null ? -SEEDS / 2 : only;
-        seed < (only == null ? SEEDS : only + 1);
-        seed++) {
-      runClean(seed).events.forEach((event, count) -> events.merge(event, count, Long::sum));
-    }
-    System.out.printf("%,d seeds: %s%n", only == null ? SEEDS + SEEDS / 2 : 1, events);
-    if (only == null) {
+    LongStream negative =
+        TestSeeds.isReplay() ? LongStream.empty() : SEEDS.oneIn(2).stream().map(seed -> -1 - seed);
+    LongConsumer run =
+        seed ->
+            runClean(seed).events.forEach((event, count) -> events.merge(event, count, Long::sum));
+    negative.forEach(run);
+    SEEDS.stream().forEach(run);
+    System.out.println(events);
+    if (!TestSeeds.isReplay()) {
       assertThat(events.keySet())
           .containsAll(
               EnumSet.complementOf(EnumSet.of(SimEvent.FALLBACK, SimEvent.FINISH_RESUMED))); // rare

@@ -1,0 +1,18 @@
+package io.trivet.it.suite;
+
+import java.util.List;
+
+/// Tests of one module that run in one JVM and have one result.
+///
+/// @param name unique in a suite, and a relative path
+/// @param properties `-D` options with its sizes and seeds
+record Unit(Stage stage, String name, List<TestMethod> tests, List<String> properties) {
+  String module() {
+    return tests.getFirst().module();
+  }
+
+  /// Real servers have timeouts, which a busy neighbor would trigger.
+  boolean runsAlone() {
+    return !stage.isDeterministic() || module().equals("integration-tests");
+  }
+}
