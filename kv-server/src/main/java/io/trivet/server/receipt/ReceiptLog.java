@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,7 +48,7 @@ public final class ReceiptLog {
   private final List<ConnectionReceipts> collected = new ArrayList<>();
 
   @GuardedBy("this")
-  private final Set<ConnectionReceipts> open = new HashSet<>();
+  private final Set<ConnectionReceipts> open = new LinkedHashSet<>();
 
   @GuardedBy("this")
   private final List<Reader> readers = new ArrayList<>();
