@@ -17,8 +17,12 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// Who may use whom.
@@ -30,85 +34,101 @@ import org.junit.jupiter.api.Test;
 final class LayeringTest {
   private static final String OURS = "io.trivet.";
 
-  private static final List<String> TOP_DOWN =
+  private record Layer(String name, List<String> packages) {}
+
+  private static final List<Layer> LAYERS =
       List.of(
-          "storage",
-          "storage.platform",
-          "storage.time",
-          "storage.thread",
-          "storage.memory",
-          "storage.disk",
-          "storage.frame",
-          "storage.page",
-          "storage.value",
-          "storage.merge",
-          "storage.effect",
-          "storage.log",
-          "storage.key",
-          "storage.store",
-          "storage.table",
-          "storage.event",
-          "storage.reservation",
-          "storage.keyspace",
-          "storage.txn",
-          "storage.draft",
-          "storage.cold",
-          "storage.digest",
-          "storage.replay",
-          "storage.checkpoint",
-          "storage.upkeep",
-          "storage.member",
-          "storage.image",
-          "storage.snapshot",
-          "storage.repository",
-          "raft",
-          "raft.group",
-          "raft.map",
-          "raft.agent",
-          "raft.peer",
-          "raft.jraft",
-          "server.bytes",
-          "server.thread",
-          "server.web",
-          "server.metrics",
-          "server.config",
-          "server.tls",
-          "server.reply",
-          "server.resp",
-          "server.commit",
-          "server.receipt",
-          "server.crossshard",
-          "server.crossshard.protocol",
-          "server.crossshard.host",
-          "server.crossshard.step",
-          "server.replication",
-          "server.acl",
-          "server.pubsub",
-          "server.tracking",
-          "server.lua",
-          "server.script",
-          "server.view",
-          "server.cluster",
-          "server.backup",
-          "server.command",
-          "server.rdb",
-          "server.failover",
-          "server.command.*",
-          "server.crossshard.strategy",
-          "server.session",
-          "server.route",
-          "server.execute",
-          "server.crossshard.branch",
-          "server.crossshard.call",
-          "server.dispatch",
-          "server.forward",
-          "server.crossshard.transport",
-          "server.net",
-          "server.process",
-          "server.member",
-          "server.node",
-          "server",
-          "cli");
+          layer(
+              "Storage",
+              "storage",
+              "storage.platform",
+              "storage.time",
+              "storage.thread",
+              "storage.memory",
+              "storage.disk",
+              "storage.frame",
+              "storage.page",
+              "storage.value",
+              "storage.merge",
+              "storage.effect",
+              "storage.log",
+              "storage.key",
+              "storage.store",
+              "storage.table",
+              "storage.event",
+              "storage.reservation",
+              "storage.keyspace",
+              "storage.txn",
+              "storage.draft",
+              "storage.cold",
+              "storage.digest",
+              "storage.replay",
+              "storage.checkpoint",
+              "storage.upkeep",
+              "storage.member",
+              "storage.image",
+              "storage.snapshot",
+              "storage.repository"),
+          layer(
+              "Consensus",
+              "raft",
+              "raft.group",
+              "raft.map",
+              "raft.agent",
+              "raft.peer",
+              "raft.jraft"),
+          layer(
+              "Foundations",
+              "server.bytes",
+              "server.thread",
+              "server.web",
+              "server.metrics",
+              "server.config",
+              "server.tls",
+              "server.reply",
+              "server.resp"),
+          layer(
+              "Commit protocols",
+              "server.commit",
+              "server.receipt",
+              "server.crossshard",
+              "server.crossshard.protocol",
+              "server.crossshard.host",
+              "server.crossshard.step",
+              "server.replication"),
+          layer(
+              "Services",
+              "server.acl",
+              "server.pubsub",
+              "server.tracking",
+              "server.lua",
+              "server.script",
+              "server.view"),
+          layer("Membership", "server.cluster", "server.backup", "server.failover"),
+          layer(
+              "Commands",
+              "server.command",
+              "server.rdb",
+              "server.command.*",
+              "server.crossshard.strategy"),
+          layer(
+              "Request path",
+              "server.session",
+              "server.route",
+              "server.execute",
+              "server.crossshard.branch",
+              "server.crossshard.call",
+              "server.dispatch",
+              "server.forward",
+              "server.crossshard.transport",
+              "server.net"),
+          layer("Assembly", "server.process", "server.member", "server.node", "server"),
+          layer("Tools", "cli"));
+
+  private static final List<String> TOP_DOWN =
+      LAYERS.stream().flatMap(layer -> layer.packages().stream()).toList();
+
+  private static final Pattern IMPORT = Pattern.compile("import (?:static )?([a-z0-9.]+)\\.[A-Z]");
 
   /// Beginnings of what may be called only where the world comes in: time, chance and waiting are
   /// parameters.
@@ -154,7 +174,7 @@ final class LayeringTest {
 
   private static final String OWNED_TXN = "io.trivet.storage.txn.OwnedTxn";
 
-  private static final String[] EXECUTION = {
+  static final String[] EXECUTION = {
     "io.trivet.server.execute",
     "io.trivet.server.crossshard.branch",
     "io.trivet.server.crossshard.call",
@@ -166,6 +186,23 @@ final class LayeringTest {
   @Test
   void packageUsesOnlyPackagesAboveIt() {
     check(classes().should(useOnlyPackagesAbove()));
+  }
+
+  /// The bytecode does not show the use of a constant, which the compiler inlines.
+  @Test
+  void packageImportsOnlyPackagesAboveIt() {
+    List<String> upward = new ArrayList<>();
+    for (Path file : SourceTree.mainFiles()) {
+      int own =
+          level(file.getParent().toString().replaceFirst(".*/main/java/", "").replace('/', '.'));
+      for (String line : SourceTree.lines(file)) {
+        Matcher imported = IMPORT.matcher(line);
+        if (imported.lookingAt() && level(imported.group(1)) > own) {
+          upward.add(file + ": " + line);
+        }
+      }
+    }
+    assertThat(upward).isEmpty();
   }
 
   @Test
@@ -403,6 +440,10 @@ final class LayeringTest {
         || name.startsWith("java.lang.Thread.setUncaughtExceptionHandler(");
   }
 
+  private static Layer layer(String name, String... packages) {
+    return new Layer(name, List.of(packages));
+  }
+
   private static void check(ArchRule rule) {
     rule.allowEmptyShould(true).check(MAIN);
   }
@@ -429,11 +470,14 @@ final class LayeringTest {
 
   /// The line of a type's package in the table; -1 for a library, and for a package without a line.
   private static int level(JavaClass type) {
-    JavaClass element = type.getBaseComponentType();
-    if (!element.getPackageName().startsWith(OURS)) {
+    return level(type.getBaseComponentType().getPackageName());
+  }
+
+  private static int level(String packageName) {
+    if (!packageName.startsWith(OURS)) {
       return -1;
     }
-    String name = element.getPackageName().substring(OURS.length());
+    String name = packageName.substring(OURS.length());
     if (name.startsWith("cli.")) {
       return TOP_DOWN.indexOf("cli");
     }

@@ -3,7 +3,6 @@ package io.trivet.server.dispatch;
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.KeyPositions;
-import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.command.RemoteCallHandler;
 import io.trivet.server.command.ScanHandler;
 import io.trivet.server.execute.BlockedClients;
@@ -95,8 +94,7 @@ final class KeyedExecution {
   }
 
   private Reply lockAndExecute(Session session, Call call) {
-    return CommandExecutor.execute(
-        txn, session, call, (KeyspaceHandler) call.spec().handler(), lock(call));
+    return CommandExecutor.execute(txn, session, call, lock(call));
   }
 
   /// Lists or counts keys; false if that needs a worker.
@@ -116,8 +114,11 @@ final class KeyedExecution {
     RemoteCallHandler.RemoteCall back = remoteCalls.of(client);
     begin(call);
     if (back != null) {
+      Session session = client.session();
       return answer(
-          client.session(), runLocked(client.session(), call, (_, locked) -> back.end(locked)));
+          session,
+          runner.runAndServe(
+              blocking, () -> CommandExecutor.endRemoteCall(txn, session, call, back, lock(call))));
     }
     remoteCalls.start(
         client,
@@ -126,11 +127,6 @@ final class KeyedExecution {
           return CommandExecutor.beginRemoteCall(txn, client.session(), call, handler, lock(call));
         }));
     return RequestState.AGAIN;
-  }
-
-  private Reply runLocked(Session session, Call call, KeyspaceHandler handler) {
-    return runner.runAndServe(
-        blocking, () -> CommandExecutor.execute(txn, session, call, handler, lock(call)));
   }
 
   /// Answers a blocking command, or lets it wait.

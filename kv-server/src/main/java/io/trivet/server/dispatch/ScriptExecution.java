@@ -9,6 +9,7 @@ import io.trivet.server.command.ScriptRunner;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.execute.Attempt;
 import io.trivet.server.execute.Client;
+import io.trivet.server.execute.CommandExecutor;
 import io.trivet.server.execute.ErrorReplies;
 import io.trivet.server.execute.ExecutionServices;
 import io.trivet.server.execute.QueueExecution;
@@ -190,7 +191,7 @@ final class ScriptExecution {
     }
     Call call = spec.parse(request);
     Attempt look = new Attempt(services, session, runner, Attempt.Mode.BRIEF, false, scratch);
-    return handler.script(call, new ScriptCall(look, call));
+    return CommandExecutor.findScript(call, handler, new ScriptCall(look, call));
   }
 
   /// How much scripts have written since this was last asked, at most.

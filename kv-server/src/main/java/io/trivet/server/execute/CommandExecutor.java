@@ -11,6 +11,7 @@ import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.command.RemoteCallHandler;
 import io.trivet.server.command.ScanHandler;
 import io.trivet.server.command.ScriptHandler;
+import io.trivet.server.command.ScriptRunner;
 import io.trivet.server.command.ScriptScope;
 import io.trivet.server.command.ServerHandler;
 import io.trivet.server.command.SessionHandler;
@@ -18,6 +19,7 @@ import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.script.Script;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Session;
 import io.trivet.server.tracking.Tracker;
@@ -38,10 +40,9 @@ public final class CommandExecutor {
   private CommandExecutor() {}
 
   /// Executes a single command on keys. It has its own call site because it is the hot path.
-  public static Reply execute(
-      OwnedTxn txn, Session session, Call call, KeyspaceHandler handler, @Nullable KeyLocks keys) {
+  public static Reply execute(OwnedTxn txn, Session session, Call call, @Nullable KeyLocks keys) {
     prepare(txn, session, call, keys);
-    return handler.execute(call, txn);
+    return ((KeyspaceHandler) call.spec().handler()).execute(call, txn);
   }
 
   /// Executes a command of any kind without blocking: in EXEC, in a script or on a worker.
@@ -104,6 +105,22 @@ public final class CommandExecutor {
       @Nullable KeyLocks keys) {
     prepare(txn, session, call, keys);
     return handler.begin(call, session.server(), txn);
+  }
+
+  /// Executes its last step.
+  public static Reply endRemoteCall(
+      OwnedTxn txn,
+      Session session,
+      Call call,
+      RemoteCallHandler.RemoteCall remote,
+      @Nullable KeyLocks keys) {
+    prepare(txn, session, call, keys);
+    return remote.end(txn);
+  }
+
+  /// Finds the script that a command would run, without running it.
+  public static Script findScript(Call call, ScriptRunner handler, ScriptScope scope) {
+    return handler.script(call, scope);
   }
 
   /// Executes a command in a step of a transaction across shards, which has no session.

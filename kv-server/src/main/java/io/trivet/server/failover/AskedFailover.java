@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trivet.raft.NodeAddress;
-import io.trivet.server.command.Answer;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.FailoverControl;
 import java.io.BufferedReader;

@@ -1,8 +1,8 @@
 package io.trivet.server.lua;
 
 import io.trivet.server.bytes.Float64Text;
+import io.trivet.server.config.CompatibleVersions;
 import io.trivet.server.reply.Reply;
-import io.trivet.server.view.ServerFacts;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +32,8 @@ final class RedisLibrary {
     for (int level = 0; level < LOG_LEVELS.size(); level++) {
       constant("LOG_" + LOG_LEVELS.get(level), level);
     }
-    version("REDIS_VERSION", ServerFacts.REDIS_VERSION);
-    version("VALKEY_VERSION", ServerFacts.VALKEY_VERSION);
+    version("REDIS_VERSION", CompatibleVersions.REDIS);
+    version("VALKEY_VERSION", CompatibleVersions.VALKEY);
     lua.push("valkey");
     lua.set(-2, "SERVER_NAME");
   }

@@ -4,11 +4,6 @@ package io.trivet.server.view;
 ///
 /// Threads: any.
 public interface ServerFacts {
-  /// The version of Redis whose commands are served: clients go by it.
-  String REDIS_VERSION = "7.4.0";
-
-  /// The version of Valkey whose Lua API scripts get.
-  String VALKEY_VERSION = "9.1.0";
 
   /// The version of this server.
   String version();

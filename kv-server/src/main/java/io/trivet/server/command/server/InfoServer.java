@@ -7,6 +7,7 @@ import io.trivet.raft.map.MapNode;
 import io.trivet.server.acl.PeerPasswords;
 import io.trivet.server.command.KeyCounts;
 import io.trivet.server.config.ClusterOptions;
+import io.trivet.server.config.CompatibleVersions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.config.MemoryOptions;
@@ -45,7 +46,7 @@ final class InfoServer {
     long uptimeSeconds = TimeUnit.MILLISECONDS.toSeconds(nowMs - facts.startedAtMs());
     int hz = server.config().get(MemoryOptions.HZ);
     text.section("Server");
-    text.field("redis_version", ServerFacts.REDIS_VERSION);
+    text.field("redis_version", CompatibleVersions.REDIS);
     text.field("trivet_version", facts.version());
     text.field("trivet_peer_versions", GroupOptions.peerVersions(server.config()).toString());
     boolean hasPassword = PeerPasswords.of(server.access().all()).areRequired();

@@ -7,11 +7,11 @@ import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.config.CompatibleVersions;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.ServerAccess;
-import io.trivet.server.view.ServerFacts;
 
 /// LOLWUT: a stool with three legs, and the versions.
 final class Lolwut {
@@ -47,7 +47,7 @@ final class Lolwut {
             + "Trivet "
             + server.facts().version()
             + "\nRedis ver. "
-            + ServerFacts.REDIS_VERSION
+            + CompatibleVersions.REDIS
             + "\n");
   }
 }
