@@ -87,17 +87,32 @@ final class CrossShardSettingsTest extends SharedCluster {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2})
+  @ValueSource(ints = {1, 2})
   void aReadUpdatesTheAccessClockUnlessTheClientAsksForNoTouch(int node) throws IOException {
     try (Wire client = connect(node)) {
       for (String read : NAMED_READS.subList(0, 4)) {
-        for (String noTouch : List.of("ON", "OFF")) {
-          String payload = ask(client, "SET {a} v; DUMP {a}");
-          client.call("RESTORE", "{a}", "0", payload, "REPLACE", "IDLETIME", "5000");
-          ask(client, "CLIENT NO-TOUCH " + noTouch + "; " + read);
-          long idle = Long.parseLong(ask(client, "OBJECT IDLETIME {a}"));
-          assertThat(idle > 1000).as("%s %s", read, noTouch).isEqualTo(noTouch.equals("ON"));
-        }
+        assertTouch(client, "SET %s v", read);
+      }
+      for (String read : List.of("SUNION {a} {c}", "SINTER {a} {c}", "ZUNIONSTORE {b} 2 {a} {c}")) {
+        assertTouch(client, "SADD %s v", read);
+      }
+      assertTouch(client, "XADD %s 1 f v", "XREAD BLOCK 0 STREAMS {a} {c} 0 0");
+    }
+  }
+
+  private void assertTouch(Wire client, String write, String read) throws IOException {
+    List<String> keys = List.of("{a}", "{c}");
+    for (String noTouch : List.of("ON", "OFF")) {
+      for (String key : keys) {
+        String payload = ask(client, ("DEL %s; " + write + "; DUMP %s").formatted(key, key, key));
+        client.call("RESTORE", key, "0", payload, "REPLACE", "IDLETIME", "5000");
+      }
+      ask(client, "CLIENT NO-TOUCH " + noTouch + "; " + read);
+      for (String key : keys) {
+        long idle = Long.parseLong(ask(client, "OBJECT IDLETIME " + key));
+        assertThat(idle > 1000)
+            .as("%s, %s, %s", read, key, noTouch)
+            .isEqualTo(noTouch.equals("ON"));
       }
     }
   }

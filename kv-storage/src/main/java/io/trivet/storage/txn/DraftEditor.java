@@ -196,6 +196,7 @@ public final class DraftEditor {
         throw new FrameTooLargeException(entry.contentBytes(), maxBytes);
       }
       ColdPages.requireWhole(txn, entry);
+      txn.touch(entry); // the command reads only the copy
     }
     txn.changes.writeBack(txn.entries);
     txn.frame.clear(txn.entries); // what has expired is for a later step to delete

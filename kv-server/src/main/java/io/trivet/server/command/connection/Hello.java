@@ -4,6 +4,7 @@ import static io.trivet.server.command.Arguments.block;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.int64;
 
+import io.trivet.server.command.Answer;
 import io.trivet.server.command.Block;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
@@ -13,7 +14,6 @@ import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.config.CompatibleVersions;
-import io.trivet.server.command.Answer;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
