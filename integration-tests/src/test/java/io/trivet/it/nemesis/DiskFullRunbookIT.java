@@ -48,8 +48,9 @@ final class DiskFullRunbookIT {
       assertThat(full.failures()).as("%s", full.output()).containsExactly(1);
       assertThat(full.output()).containsPattern("PROBLEM +disk");
 
-      awaitReply(node, "OK", CodeBlock.DISK_FULL.inlineCommand("CONFIG SET").split(" "));
       awaitReply(node, "1", "DEL", "a");
+      awaitReply(node, "OK", CodeBlock.DISK_FULL.inlineCommand("CONFIG SET").split(" "));
+      awaitReply(node, "OK", "SET", "a", "1");
       awaitReply(node, "OK", "CONFIG", "SET", "disk-reserve-size", "256mb");
       awaitReply(node, "MISCONF", "SET", "a", "1");
 

@@ -110,8 +110,8 @@ public final class DurabilityOptions {
           .atRunTime()
           .byDefault(256 * MIB)
           .means(
-              "Free disk space below which writes are refused, leaving room to finish a"
-                  + " checkpoint. At most an eighth of the volume.");
+              "Free disk space below which new data is refused, leaving room for removals and"
+                  + " checkpoints. At most an eighth of the volume.");
   public static final Option<Long> SCRUB_RATE =
       memory("scrub-rate", 0, Long.MAX_VALUE)
           .atRunTime()

@@ -38,7 +38,7 @@ final class Backpressure {
 
   /// Whether a request has to wait that may put so many bytes into the log.
   boolean holds(Client client, CommandSpec spec, int frameBytes) {
-    if (!services.logRoom().isDiskShort() && !services.logRoom().claim(frameBytes, client)) {
+    if (waitsForLog(spec) && !services.logRoom().claim(frameBytes, client)) {
       return true;
     }
     unseenBytes += frameBytes;
@@ -51,6 +51,13 @@ final class Backpressure {
     }
     // It has passed before it read them, and they cannot leave memory until it has run.
     return !coldWaits.keepsManyPages(client) && awaitsMemory(client, spec, frameBytes);
+  }
+
+  /// On a full disk room may never come, so only the writes that are still admitted wait for it.
+  private boolean waitsForLog(CommandSpec spec) {
+    return !services.logRoom().isDiskShort()
+        || ((spec.mayWrite() || spec.handler() == FlowHandler.EXEC)
+            && !services.logRoom().refuses(true));
   }
 
   /// So many bytes were written that no request has shown.

@@ -21,13 +21,20 @@ public final class LogRoom {
   private final IntPredicate hasRoom;
   private final AtomicBoolean isLookDue = new AtomicBoolean();
   private final BooleanSupplier isDiskShort;
+  private final BooleanSupplier isDiskExhausted;
   private final LongPredicate setAside;
   private final LongAdder stalls = new LongAdder();
   private final ConcurrentLinkedQueue<Client> waiting = new ConcurrentLinkedQueue<>();
 
   /// `hasRoom` tells whether a frame of so many bytes fits; after a no, [#available] is called when
-  /// it is worth asking again. `isDiskShort` tells whether writes are refused altogether.
-  public LogRoom(IntPredicate hasRoom, BooleanSupplier isDiskShort, LongPredicate setAside) {
+  /// it is worth asking again. `isDiskShort` tells whether new data is refused, and
+  /// `isDiskExhausted` whether removals are too.
+  public LogRoom(
+      IntPredicate hasRoom,
+      BooleanSupplier isDiskShort,
+      BooleanSupplier isDiskExhausted,
+      LongPredicate setAside) {
+    this.isDiskExhausted = isDiskExhausted;
     this.setAside = setAside;
     this.hasRoom = hasRoom;
     this.isDiskShort = isDiskShort;
@@ -37,6 +44,13 @@ public final class LogRoom {
   /// accepted and then stuck.
   public boolean isDiskShort() {
     return isDiskShort.getAsBoolean();
+  }
+
+  /// Whether a write is refused for lack of disk space.
+  ///
+  /// @param drains see [DrainRule]
+  public boolean refuses(boolean drains) {
+    return (drains ? isDiskExhausted : isDiskShort).getAsBoolean();
   }
 
   /// See [io.trivet.storage.upkeep.DiskReserve#setAside].

@@ -11,6 +11,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.route.Router;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.Session;
+import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ServingState;
 import org.jspecify.annotations.Nullable;
 
@@ -51,9 +52,20 @@ public final class Refusals {
     if (spec.has(CommandFlag.TELLS_BUSY) && session.entrance() != Entrance.PEER) {
       return session.server().scripts().longRun().busy();
     }
-    return needsDisk(session, spec) && services.logRoom().isDiskShort()
+    return needsDisk(session, spec)
+            && services.logRoom().isDiskShort()
+            && services.logRoom().refuses(drains(session, spec))
         ? new CommandError(ErrorText.DISK_RESERVE)
         : null;
+  }
+
+  private static boolean drains(Session session, CommandSpec spec) {
+    return spec.handler() == FlowHandler.EXEC
+        ? session.transaction().queued().stream()
+            .map(Transaction.Queued::spec)
+            .filter(queued -> queued.has(CommandFlag.WRITE))
+            .allMatch(DrainRule::drains)
+        : DrainRule.drains(spec);
   }
 
   /// On a node's own port only EXEC tells whose disk the queued writes are for.
@@ -91,8 +103,15 @@ public final class Refusals {
     }
   }
 
-  /// Refuses a write that was admitted, and found that the node may write no more.
+  /// Refuses a write that was admitted, and found that the node may write no more; or a read that
+  /// has met a partly applied transaction on a standby (T14).
   public void refuseLate(Session session, CommandSpec spec) {
+    if (session.server().group().serving() instanceof ServingState.Standby
+        && session.entrance() == Entrance.MEMBER
+        && spec.has(CommandFlag.READONLY)) {
+      refuse(session, spec, new CommandError(ErrorText.LOADING));
+      return;
+    }
     boolean isPrimary = session.server().group().serving() instanceof ServingState.TooFewCopies;
     refuse(
         session,

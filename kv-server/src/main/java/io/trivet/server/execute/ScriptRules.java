@@ -55,6 +55,9 @@ final class ScriptRules {
 
   private boolean hasCrossedSlots;
 
+  /// Null unless the disk was full at its first write.
+  private @Nullable DrainRule draining;
+
   /// @param caller the command that runs it
   ScriptRules(ScriptContext context, RunningScript running, CommandSpec caller, List<Bytes> keys) {
     this.context = context;
@@ -82,7 +85,9 @@ final class ScriptRules {
     }
     if (script.declaresWrites()) {
       CommandError refusal =
-          isCalledReadOnly ? new CommandError(ErrorText.SCRIPT_WRITES) : firstWriteRefusal(true);
+          isCalledReadOnly
+              ? new CommandError(ErrorText.SCRIPT_WRITES)
+              : firstWriteRefusal(true, true);
       if (refusal != null) {
         throw refusal;
       }
@@ -109,6 +114,9 @@ final class ScriptRules {
     if (refusal == null) {
       refusal = writeRefusal(spec);
     }
+    if (refusal == null && draining != null) {
+      requireDraining(draining, spec, request);
+    }
     if (refusal == null) {
       refusal =
           LongWords.refusal(
@@ -116,6 +124,14 @@ final class ScriptRules {
     }
     ClusterAccess cluster = session.server().cluster();
     return refusal == null && cluster != null ? refusalInCluster(spec, request, cluster) : refusal;
+  }
+
+  /// An error would keep the script's removals, and lose what it has popped.
+  private static void requireDraining(DrainRule rule, CommandSpec spec, Request request) {
+    rule.add(spec, request, true);
+    if (!rule.onlyDrains()) {
+      throw RollbackException.withError(ErrorText.DISK_RESERVE);
+    }
   }
 
   private boolean isAllowedDebug(CommandSpec spec, Request request) {
@@ -132,12 +148,12 @@ final class ScriptRules {
       return new CommandError(ErrorText.SCRIPT_READS_ONLY);
     }
     return writes && !running.hasWritten()
-        ? firstWriteRefusal(spec.has(CommandFlag.DENY_OOM))
+        ? firstWriteRefusal(spec.has(CommandFlag.DENY_OOM), DrainRule.drains(spec))
         : null;
   }
 
   /// @throws ReadOnlyException if the member was taken for a primary, and is none any more
-  private @Nullable CommandError firstWriteRefusal(boolean needsMemory) {
+  private @Nullable CommandError firstWriteRefusal(boolean needsMemory, boolean drains) {
     if (context.isReadOnly()) {
       ServingState state = session.server().group().serving();
       if (state instanceof ServingState.TooFewCopies) {
@@ -149,7 +165,10 @@ final class ScriptRules {
       context.requireWritable();
     }
     if (context.services().logRoom().isDiskShort()) {
-      return new CommandError(ErrorText.DISK_RESERVE);
+      if (context.services().logRoom().refuses(drains)) {
+        return new CommandError(ErrorText.DISK_RESERVE);
+      }
+      draining = new DrainRule();
     }
     return needsMemory && isMemoryFull ? new CommandError(ErrorText.OUT_OF_MEMORY) : null;
   }

@@ -33,7 +33,8 @@ final class NodeListener implements StorageListener {
   private volatile @Nullable Storage storage;
   private volatile LogListener progress = new LogListener() {};
   private volatile @Nullable NodeSaves saves;
-  private final LogRoom logRoom = new LogRoom(this::hasRoom, this::isDiskShort, this::setAside);
+  private final LogRoom logRoom =
+      new LogRoom(this::hasRoom, this::isDiskShort, this::isDiskExhausted, this::setAside);
 
   /// @param restart has the member begin anew, without waiting for that
   /// @param halt ends the process
@@ -199,6 +200,14 @@ final class NodeListener implements StorageListener {
   private boolean isDiskShort() {
     Storage opened = storage;
     return opened != null && NodeStorage.isDiskShort(opened);
+  }
+
+  private boolean isDiskExhausted() {
+    Storage opened = storage;
+    return opened != null
+        && (opened.log().isDiskFull()
+            || (!isVolatile()
+                && opened.diskReserve().isExhausted(opened.options().log().segmentBytes())));
   }
 
   private boolean setAside(long bytes) {

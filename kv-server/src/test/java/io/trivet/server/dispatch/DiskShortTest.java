@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// A disk that is nearly full: writes are refused before anything happened, reads go on.
+/// A disk that is nearly full: new data is refused before anything happened; reads and removals go
+/// on.
 final class DiskShortTest {
   private static final String REFUSAL =
       "-MISCONF the disk has less free space than disk-reserve-size: writes are refused until there"
@@ -25,7 +29,7 @@ final class DiskShortTest {
   @Test
   void writesAreRefusedAndReadsServed() {
     client.ask("SET", "k", "v");
-    node.diskShort(true);
+    node.exhaustDisk();
     assertThat(client.ask("SET", "k", "new")).isEqualTo(REFUSAL);
     assertThat(client.ask("DEL", "k")).isEqualTo(REFUSAL);
     assertThat(client.ask("FLUSHALL")).isEqualTo(REFUSAL);
@@ -34,6 +38,70 @@ final class DiskShortTest {
     assertThat(client.ask("DBSIZE")).isEqualTo(":1\r\n");
     node.diskShort(false);
     assertThat(client.ask("SET", "k", "new")).isEqualTo("+OK\r\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DEL l",
+        "UNLINK l",
+        "GETDEL k",
+        "EXPIRE k 0",
+        "LPOP l",
+        "BRPOP l 0",
+        "BLMPOP 0 1 l LEFT",
+        "LMOVE l m LEFT LEFT",
+        "BRPOPLPUSH l m 0",
+        "LREM l 0 a",
+        "LTRIM l 1 0",
+        "SPOP s",
+        "HDEL h f",
+        "BZPOPMIN z 0",
+        "ZREMRANGEBYRANK z 0 1",
+        "XREADGROUP GROUP g c STREAMS x >",
+        "XACK x g 1-0",
+        "XTRIM x MAXLEN 0",
+        "FLUSHALL"
+      })
+  void removalsUseTheReserve(String command) {
+    for (String fill :
+        List.of(
+            "SET k v",
+            "RPUSH l a b",
+            "SADD s a",
+            "HSET h f v",
+            "ZADD z 1 a",
+            "XADD x 1 f v",
+            "XGROUP CREATE x g 0")) {
+      client.ask(fill.split(" "));
+    }
+    node.diskShort(true);
+
+    assertThat(client.ask(command.split(" "))).isNotEmpty().doesNotStartWith("-");
+    client.ask("MULTI");
+    client.ask(command.split(" "));
+    assertThat(client.ask("EXEC")).startsWith("*1\r\n").doesNotContain("MISCONF");
+  }
+
+  @Test
+  void commandsThatCopyAValueAreRefused() {
+    node.diskShort(true);
+    for (String command : List.of("RENAME a b", "MOVE a 1", "COPY a b", "SUNIONSTORE a b")) {
+      assertThat(client.ask(command.split(" "))).isEqualTo(REFUSAL);
+    }
+  }
+
+  @Test
+  void aScriptMayRecordWhatItPopsButIsRolledBackIfItAddsMuch() {
+    String take = "redis.call('LPOP', 'l') return redis.call('HSET', 'taken', 'job', ARGV[1])";
+    client.ask("RPUSH", "l", "a", "b", "c");
+    node.diskShort(true);
+
+    assertThat(client.ask("EVAL", "redis.call('SET', 'k', 1)", "0")).contains("MISCONF");
+    assertThat(client.ask("EVAL", take, "0", "a")).isEqualTo(":1\r\n");
+    assertThat(client.ask("EVAL", "#!lua\n" + take, "0", "b")).isEqualTo(":0\r\n");
+    assertThat(client.ask("EVAL", take, "0", "c".repeat(70_000))).isEqualTo(REFUSAL);
+    assertThat(client.ask("LLEN", "l")).isEqualTo(":1\r\n");
   }
 
   @Test

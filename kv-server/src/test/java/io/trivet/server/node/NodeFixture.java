@@ -120,6 +120,7 @@ public final class NodeFixture implements AutoCloseable {
   private int nextPort = 50_000;
   private boolean isLogHeld;
   private volatile boolean isDiskShort;
+  private volatile boolean isDiskExhausted;
   private final AtomicLong spareDisk = new AtomicLong(Long.MAX_VALUE);
   private volatile boolean mayWrite = true;
   private volatile boolean mayAnswer = true;
@@ -239,7 +240,11 @@ public final class NodeFixture implements AutoCloseable {
         new BlockedCalls(),
         workers,
         new ColdLoadQueue(disk),
-        new LogRoom(log::hasRoom, () -> isDiskShort, bytes -> spareDisk.addAndGet(-bytes) >= 0),
+        new LogRoom(
+            log::hasRoom,
+            () -> isDiskShort,
+            () -> isDiskExhausted,
+            bytes -> spareDisk.addAndGet(-bytes) >= 0),
         memoryRoom(),
         requestBudget,
         pause,
@@ -389,6 +394,12 @@ public final class NodeFixture implements AutoCloseable {
   /// Lets the disk have less free space than is reserved, or more again.
   public void diskShort(boolean isShort) {
     isDiskShort = isShort;
+  }
+
+  /// The disk has no space even for removals from now on.
+  public void exhaustDisk() {
+    isDiskShort = true;
+    isDiskExhausted = true;
   }
 
   /// The disk space that transactions across shards can still set aside.

@@ -46,6 +46,13 @@ public final class DiskReserve {
     return isTouched;
   }
 
+  /// True if even removals are to be refused. They may use the reserve but for the WAL's next
+  /// segment and an eighth for the checkpoint that frees their space, and always half of it.
+  public boolean isExhausted(long segmentBytes) {
+    long keptBytes = Math.min(reserveBytes / 2, segmentBytes + reserveBytes / 8);
+    return spareBytes != Long.MAX_VALUE && freeBytes - setAsideBytes.get() < keptBytes;
+  }
+
   /// The free space at the last look; 0 before the first. Does not block.
   public long freeBytes() {
     return freeBytes;

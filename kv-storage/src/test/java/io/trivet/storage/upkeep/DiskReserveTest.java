@@ -34,6 +34,20 @@ class DiskReserveTest {
   }
 
   @Test
+  void removalsLeaveASegmentAndAnEighthButAtMostHalf() {
+    assertThat(reserve.isExhausted(100)).as("before the first look").isFalse();
+    disk.limitTo(225);
+    look();
+    assertThat(reserve.isExhausted(100)).isFalse();
+    assertThat(reserve.isExhausted(101)).isTrue();
+    disk.limitTo(500);
+    look();
+    assertThat(reserve.isExhausted(5000)).isFalse();
+    assertThat(reserve.setAside(1)).isFalse();
+    assertThat(reserve.isExhausted(5000)).isTrue();
+  }
+
+  @Test
   void theReserveChangesAtRunTime() {
     disk.limitTo(5000);
     reserve.bytes(6000);

@@ -50,6 +50,16 @@ final class BranchTask {
 
     /// Locks its slots and runs it.
     void run(TxnRunner runner, Scratch scratch);
+
+    /// Makes the next ones smaller if this miss names too many values; returns whether it did.
+    default boolean divideFor(ColdMissException miss) {
+      return false;
+    }
+
+    /// Makes the next ones as small as possible; returns false if they already are.
+    default boolean divide() {
+      return false;
+    }
   }
 
   private final KeyspaceBranches branches;
@@ -136,6 +146,7 @@ final class BranchTask {
         observedSequence = Math.max(observedSequence, runner.txn().observedSequence());
         seed++;
         policy = RetryPolicy.INITIAL;
+        reads.end();
       }
       return null;
     } catch (RuntimeException e) {
@@ -200,7 +211,9 @@ final class BranchTask {
   }
 
   private void load(ColdMissException miss) {
-    if (!reads.add(miss)) {
+    if (work.divideFor(miss)) {
+      startDivided();
+    } else if (!reads.add(miss)) {
       refuse(KeyspaceBranches.rejected(ErrorText.COLD_KEYS_DO_NOT_STAY));
     } else if (!isLasting && reads.isLong(1)) {
       isLasting = true;
@@ -215,10 +228,18 @@ final class BranchTask {
     branches.onLoop(() -> {
       if (failure == null) {
         start();
+      } else if (afterCancel == null && work.divide()) {
+        startDivided();
       } else if (afterCancel == null) {
         refuse(KeyspaceBranches.rejected(ErrorReplies.coldRead(failure).reply()));
       }
     });
+  }
+
+  private void startDivided() {
+    reads.end();
+    policy = RetryPolicy.INITIAL;
+    start();
   }
 
   private void awaitLongRun() {

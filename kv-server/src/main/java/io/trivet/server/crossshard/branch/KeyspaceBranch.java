@@ -8,6 +8,7 @@ import io.trivet.server.crossshard.protocol.Outcome;
 import io.trivet.server.crossshard.protocol.Refusal;
 import io.trivet.server.crossshard.protocol.Watch;
 import io.trivet.server.crossshard.step.StepCodec;
+import io.trivet.server.execute.DrainRule;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.thread.RootTask;
 import io.trivet.storage.draft.Draft;
@@ -43,6 +44,7 @@ final class KeyspaceBranch implements DraftBranch {
   private final KeyspaceBranches branches;
   private final AttemptId attempt;
   private final Draft draft;
+  private final DrainRule draining = new DrainRule();
   private final BranchMemory memory;
   private final BranchClock clock;
   private final ChunkSteps chunks;
@@ -223,7 +225,15 @@ final class KeyspaceBranch implements DraftBranch {
     clock.executing();
     StepExecution step =
         new StepExecution(
-            branches, draft, holder(), content, commands.length(), savepoint, memory, chunks);
+            branches,
+            draft,
+            holder(),
+            content,
+            commands.length(),
+            savepoint,
+            memory,
+            chunks,
+            draining);
     if (chunks.stages(content.operations())) {
       Consumer<Bytes> written =
           bytes -> {
@@ -352,11 +362,18 @@ final class KeyspaceBranch implements DraftBranch {
   /// The steps have already waited for memory. Neither that nor a full WAL can refuse the finish.
   @Override
   public @Nullable Refusal secureRoom() {
-    Refusal refusal = branches.writeRefusal();
-    if (refusal == null && !setDiskAside(2 * draft.bytes())) { // the record and the finish
+    boolean isBeyondReserve = setDiskAside(2 * draft.bytes()); // the record and the finish
+    Refusal refusal = branches.writeRefusal(draining.onlyDrains());
+    if (refusal != null) {
+      return refusal;
+    }
+    if (!isBeyondReserve && !draining.onlyDrains()) {
       return KeyspaceBranches.rejected(ErrorText.DISK_RESERVE);
     }
-    return refusal;
+    return draft.singleFrameBytes() > 0
+            && draft.singleFrameBytes() > branches.server.storage().keyspaceLimitBytes()
+        ? KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY)
+        : null;
   }
 
   private boolean setDiskAside(long bytes) {

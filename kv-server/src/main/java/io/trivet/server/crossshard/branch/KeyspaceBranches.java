@@ -137,13 +137,15 @@ public final class KeyspaceBranches implements ShardBranches {
   }
 
   /// Why the shard takes no writes now, or null.
-  @Nullable Refusal writeRefusal() {
+  ///
+  /// @param drains see [io.trivet.server.execute.DrainRule]
+  @Nullable Refusal writeRefusal(boolean drains) {
     if (!services.mayWrite().getAsBoolean()) {
       return server.group().serving() instanceof ServingState.TooFewCopies
           ? rejected(ErrorText.SHARD_WITHOUT_COPIES, site.shard())
           : new Refusal.Unavailable(site.shard());
     }
-    return services.logRoom().isDiskShort() ? rejected(ErrorText.DISK_RESERVE) : null;
+    return services.logRoom().refuses(drains) ? rejected(ErrorText.DISK_RESERVE) : null;
   }
 
   static Refusal rejected(ErrorText text, Object... values) {

@@ -58,7 +58,7 @@ final class StagingThrottle {
     if (isReleased.getAsBoolean()) {
       return;
     }
-    Refusal refusal = branches.writeRefusal();
+    Refusal refusal = branches.writeRefusal(false);
     if (refusal instanceof Outcome) {
       refused.accept(refusal);
     } else if (refusal == null

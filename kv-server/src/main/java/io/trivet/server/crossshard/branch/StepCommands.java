@@ -110,7 +110,7 @@ final class StepCommands {
     return keys;
   }
 
-  private CommandSpec spec(Run run) {
+  CommandSpec spec(Run run) {
     CommandSpec spec = branches.services.commands().findDeclared(run.command());
     if (spec == null) {
       throw branches.services.commands().unknown(run.request());

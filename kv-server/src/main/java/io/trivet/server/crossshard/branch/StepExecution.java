@@ -8,6 +8,7 @@ import io.trivet.server.crossshard.step.Operation.Run;
 import io.trivet.server.crossshard.step.StepCodec;
 import io.trivet.server.crossshard.step.StepResult;
 import io.trivet.server.crossshard.step.StepResult.Item;
+import io.trivet.server.execute.DrainRule;
 import io.trivet.server.execute.Scratch;
 import io.trivet.server.execute.TxnRunner;
 import io.trivet.server.reply.CommandError;
@@ -16,6 +17,8 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.draft.Borrowing;
 import io.trivet.storage.draft.Draft;
+import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.reservation.Claims;
@@ -41,6 +44,11 @@ final class StepExecution implements BranchTask.Work {
 
   private static final int LOOP_TRANSACTIONS = 256;
 
+  /// Commands with more cold values run in groups of [#COLD_RUNS], which keep less in memory.
+private static final int MAX_COLD_VALUES = 64;
+
+private static final int COLD_RUNS = 16;
+
   private final Draft draft;
   private final Reservation holder;
   private final Caller caller;
@@ -52,9 +60,11 @@ final class StepExecution implements BranchTask.Work {
   private final Borrowing borrowing;
   private final BranchMemory memory;
   private final ChunkSteps chunks;
+  private final DrainRule draining;
   private final List<Item> results = new ArrayList<>();
   private int savepoint;
   private int transactions;
+  private int maxRuns = Integer.MAX_VALUE;
   private long resultBytes;
   private long paddedBytes;
   private boolean adoptsData;
@@ -70,7 +80,9 @@ final class StepExecution implements BranchTask.Work {
       long commandBytes,
       int savepoint,
       BranchMemory memory,
-      ChunkSteps chunks) {
+      ChunkSteps chunks,
+      DrainRule draining) {
+    this.draining = draining;
     this.chunks = chunks;
     this.memory = memory;
     this.draft = draft;
@@ -113,11 +125,31 @@ final class StepExecution implements BranchTask.Work {
   private List<Run> consecutiveRuns() {
     List<Run> runs = new ArrayList<>();
     for (int i = results.size();
-        i < operations.size() && operations.get(i) instanceof Run run;
+        i < operations.size() && runs.size() < maxRuns && operations.get(i) instanceof Run run;
         i++) {
       runs.add(run);
     }
     return runs;
+  }
+
+  @Override
+  public boolean divideFor(ColdMissException miss) {
+    return miss.keys().stream().filter(ColdKey::withValue).map(ColdKey::key).distinct().count()
+            > MAX_COLD_VALUES
+        && limitRuns(COLD_RUNS);
+  }
+
+  @Override
+  public boolean divide() {
+    return limitRuns(1);
+  }
+
+  private boolean limitRuns(int count) {
+    if (!unadopted.isEmpty() || consecutiveRuns().size() <= count) {
+      return false;
+    }
+    maxRuns = count;
+    return true;
   }
 
   @Override
@@ -162,8 +194,11 @@ final class StepExecution implements BranchTask.Work {
     return switch (operations.get(results.size())) {
       case Run _ -> {
         List<Run> runs = nextRuns();
-        yield draft.step(
-            txn, holder, commands.scope(runs), () -> commands.execute(txn, scratch, runs));
+        List<Item> items =
+            draft.step(
+                txn, holder, commands.scope(runs), () -> commands.execute(txn, scratch, runs));
+        runs.forEach(run -> draining.add(commands.spec(run), run.request(), caller.isScript()));
+        yield items;
       }
       case Operation.DryRun(Run run) -> {
         txn.keepAccessClock();
@@ -220,6 +255,7 @@ final class StepExecution implements BranchTask.Work {
             borrowed,
             () -> commands.execute(txn, scratch, runs).getFirst());
     unadopted = result.changes();
+    draining.add(commands.spec(run), run.request(), false);
     return unadopted.isEmpty()
         ? result.value()
         : new Item(result.value().reply(), Reply.bulk(unadopted));
@@ -235,6 +271,9 @@ final class StepExecution implements BranchTask.Work {
     }
     borrowing.adopt(txn, changes);
     adoptsData |= addsData;
+    if (addsData) {
+      draining.addData();
+    }
   }
 
   /// False for a step that has only read or removed data, which must work when memory is full.
