@@ -283,6 +283,17 @@ tests:
         eval_time: 65m
         exp_samples: [{value: 1, labels: '{alertname="TrivetCopyCorrupt", job="trivet", instance="n1", shard="1"}'}]
 
+  - name: the writes of a shard are stuck
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: 'trivet_writes_stuck{job="trivet", instance="n1", shard="1"}', values: 0 0 1}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m}
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: [{value: 1, labels: '{alertname="TrivetWritesStuck", job="trivet", instance="n1", shard="1"}'}]
+
   - name: a disk is full under two shards, and that of a single node
     interval: 1m
     input_series:

@@ -209,6 +209,13 @@ groups:
             The copy is repaired automatically unless TrivetCopyCorrupt fires too. Check the disk and the memory of
             that machine. docs/runbooks/corruption.md
 
+      - alert: TrivetWritesStuck
+        expr: trivet_writes_stuck == 1
+        labels: {severity: critical}
+        annotations:
+          summary: Writes or transactions wait without progress.
+          description: The node's /ready and kv cluster status name the cause. docs/runbooks/stuck-writes.md
+
       - alert: TrivetDiskFull
         expr: max by (job, instance) (trivet_disk_full) == 1
         for: 30s

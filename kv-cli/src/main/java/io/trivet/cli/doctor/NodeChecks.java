@@ -33,6 +33,7 @@ final class NodeChecks {
 
   static List<Finding> of(Patient node) {
     NodeChecks checks = new NodeChecks(node);
+    checks.stuckWrites();
     checks.space();
     checks.corruption();
     checks.setAside();
@@ -42,6 +43,16 @@ final class NodeChecks {
     checks.connections();
     checks.certificate();
     return checks.found;
+  }
+
+  private void stuckWrites() {
+    String reason = node.field("trivet_writes_stuck_reason");
+    if (!reason.isEmpty() || metrics.most("trivet_writes_stuck") > 0) {
+      problem(
+          "writes",
+          reason.isEmpty() ? "has stuck writes" : "reports that " + reason,
+          "Its /ready names the member and the cause; see docs/runbooks/stuck-writes.md.");
+    }
   }
 
   private void space() {

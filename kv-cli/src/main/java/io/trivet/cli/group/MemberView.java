@@ -38,7 +38,12 @@ public record MemberView(GroupMember member, Map<String, String> fields, String 
     if (field("aof_last_write_status").equals("err")) {
       return "its disk is full or has failed";
     }
-    return field("trivet_memory_full").equals("1") ? "its memory is full" : "";
+    return field("trivet_memory_full").equals("1") ? "its memory is full" : writeStall();
+  }
+
+  /// Why its writes make no progress; empty if they do.
+  String writeStall() {
+    return field("trivet_writes_stuck_reason");
   }
 
   /// The same as what a node says.

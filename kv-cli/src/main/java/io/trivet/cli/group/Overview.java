@@ -135,9 +135,32 @@ public record Overview(
         .collect(Collectors.joining(", "));
   }
 
-  /// What a status reports below its tables: corrupt copies and missing votes.
+  /// What a status reports below its tables: stuck writes, corrupt copies and missing votes.
   public List<String> memberProblems() {
-    return Stream.concat(corruptCopies().stream(), nodesWithoutVote().stream()).toList();
+    return Stream.of(stuckWrites(), overdueTransactions(), corruptCopies(), nodesWithoutVote())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<String> stuckWrites() {
+    List<String> found = new ArrayList<>();
+    for (Part part : parts) {
+      for (MemberView copy : part.copies()) {
+        if (!copy.writeStall().isEmpty()) {
+          found.add("%s on %s: %s".formatted(part.name(), copy.member().id(), copy.writeStall()));
+        }
+      }
+    }
+    return found;
+  }
+
+  private List<String> overdueTransactions() {
+    return nodes.stream()
+        .filter(node -> node.info().field("cluster_transactions_overdue").matches("[1-9]\\d*"))
+        .map(node ->
+            node.id()
+                + " has an overdue transaction, whose keys are unavailable. Run kv cluster transactions")
+        .toList();
   }
 
   /// A sentence for each node that lacks a vote, as every member does that is down.

@@ -61,6 +61,19 @@ final class ClusterStatusTest {
   }
 
   @Test
+  void stuckWritesAndOverdueTransactionsFailTheStatus() throws IOException {
+    try (FakeCluster cluster = new FakeCluster()) {
+      cluster.report(3, 3, "trivet_writes_stuck_reason:the reason");
+      assertThat(status(cluster.address(1))).isOne();
+      assertThat(printed.toString()).contains("shard 3 on n3: the reason\n");
+
+      cluster.report(2, 0, "cluster_transactions_overdue:1");
+      assertThat(status(cluster.address(1))).isOne();
+      assertThat(printed.toString()).contains("n2 has an overdue transaction");
+    }
+  }
+
+  @Test
   void nodeThatLostItsDiskIsToldFromOneThatRuns() throws IOException {
     try (FakeCluster cluster = new FakeCluster()) {
       cluster.wipe(2);

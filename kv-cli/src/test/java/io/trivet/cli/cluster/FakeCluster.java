@@ -24,6 +24,7 @@ final class FakeCluster implements AutoCloseable {
   private final Map<Integer, Integer> promoted = new ConcurrentHashMap<>();
   private volatile int wiped;
   private volatile String corrupt = "";
+  private volatile Map<String, String> extraFields = Map.of();
   private final Map<Integer, String> votes = new ConcurrentHashMap<>();
 
   FakeCluster() throws IOException {
@@ -72,6 +73,11 @@ final class FakeCluster implements AutoCloseable {
   /// Lets a node report these votes.
   void votes(int node, String quorums) {
     votes.put(node, quorums);
+  }
+
+  /// Adds a line to the INFO of one port.
+  void report(int node, int shard, String line) {
+    extraFields = Map.of(address(node, shard), line + "\r\n");
   }
 
   /// Lets a node report that its copy of a shard is corrupt.
@@ -143,7 +149,7 @@ final class FakeCluster implements AutoCloseable {
         corrupt.equals(address(node, shard))
             ? "trivet_copy_corrupt:1\r\ntrivet_copy_corrupt_reason:7.sst"
             : "trivet_copy_corrupt:0",
-        "");
+        extraFields.getOrDefault(address(node, shard), ""));
   }
 
   private String role(int node, int shard) {

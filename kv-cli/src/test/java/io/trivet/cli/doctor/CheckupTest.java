@@ -30,6 +30,7 @@ final class CheckupTest {
       trivet_checkpoint_sequence{shard="1"} 7.0
       trivet_log_committed_sequence{shard="1"} 8.0
       trivet_copy_corrupt{shard="1"} 0.0
+      trivet_writes_stuck{shard="1"} 0.0
       trivet_corruptions_total{shard="1"} 0.0
       trivet_memory_used_bytes{shard="1"} 100.0
       trivet_memory_limit_bytes{shard="1"} 1000.0
@@ -129,6 +130,7 @@ final class CheckupTest {
           info    | aof_last_write_status                       | ok      | err     | PROBLEM  disk: n1 refuses writes
           metric  | trivet_checkpoint_failures_total{shard="1"} | 0       | 1       | PROBLEM  disk: n1 has had checkpoints fail
           metric  | trivet_copy_corrupt{shard="1"}              | 0       | 1       | PROBLEM  disk: n1 has a corrupt copy
+          metric  | trivet_writes_stuck{shard="1"}              | 0       | 1       | PROBLEM  writes: n1 has stuck writes
           metric  | trivet_corruptions_total{shard="1"}         | 0       | 1       | warning  disk: n1 has found corruption
           metric  | trivet_cluster_set_aside_copies             | 0       | 1       | warning  files: n1 has set aside a copy
           metric  | trivet_rocksdb_write_stopped{shard="1"}     | 0       | 1       | PROBLEM  slow disk: n1 has checkpoints waiting

@@ -521,7 +521,8 @@ public final class MemberRun {
   /// Why it is not ready although it has started; empty if it is.
   String unreadiness() {
     GroupNode joined = group;
-    return joined == null ? "" : joined.unreadiness();
+    String stall = data.figures().writeStall();
+    return joined == null || !stall.isEmpty() ? stall : joined.unreadiness();
   }
 
   /// See [HostedMember#stopRisk(boolean, Predicate)].

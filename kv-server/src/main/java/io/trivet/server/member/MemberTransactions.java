@@ -33,6 +33,7 @@ record MemberTransactions(Node node, Listener listener, Services services, Store
         loop,
         data.storage(),
         new ReplyGate(loop, data.watermark()),
+        data.stalls(),
         parts.intercept(FrameRunner.class, listener.dispatcherOf(loop).frames()),
         shard -> parts.intercept(ShardBranches.class, branches(shard)),
         () -> config.get(ClusterOptions.FORWARD_TIMEOUT_MS),

@@ -1,6 +1,7 @@
 package io.trivet.server.member;
 
 import io.trivet.server.commit.CommitWatermark;
+import io.trivet.server.commit.WriteStalls;
 import io.trivet.server.view.StorageFacts;
 import io.trivet.storage.keyspace.TtlSample;
 import io.trivet.storage.member.Storage;
@@ -10,9 +11,11 @@ import java.util.concurrent.atomic.AtomicLong;
 final class NodeStorage implements StorageFacts {
   private final Storage storage;
   private final CommitWatermark watermark;
+  private final WriteStalls stalls;
   private final AtomicLong peakBytes = new AtomicLong();
 
-  NodeStorage(Storage storage, CommitWatermark watermark) {
+  NodeStorage(Storage storage, CommitWatermark watermark, WriteStalls stalls) {
+    this.stalls = stalls;
     this.storage = storage;
     this.watermark = watermark;
   }
@@ -159,6 +162,11 @@ final class NodeStorage implements StorageFacts {
   @Override
   public boolean isLogWorking() {
     return storage.log().failure() == null && !isDiskShort(storage);
+  }
+
+  @Override
+  public String writeStall() {
+    return stalls.reason();
   }
 
   /// Whether writes are refused for want of space.

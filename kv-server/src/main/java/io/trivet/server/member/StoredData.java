@@ -4,6 +4,7 @@ import io.trivet.raft.PeerVersions;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.LocalCommit;
 import io.trivet.server.commit.ReleasePermit;
+import io.trivet.server.commit.WriteStalls;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.execute.ColdLoadQueue;
@@ -11,7 +12,9 @@ import io.trivet.server.execute.ColdLoader;
 import io.trivet.server.execute.LogRoom;
 import io.trivet.server.execute.MemoryRoom;
 import io.trivet.server.execute.WorkerPool;
+import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.thread.RootTask;
 import io.trivet.server.view.DebugControl;
 import io.trivet.server.view.StorageFacts;
 import io.trivet.storage.log.LogFailedException;
@@ -20,6 +23,9 @@ import io.trivet.storage.member.Storage;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +49,9 @@ final class StoredData implements NodeData {
   private final NodeStorage figures;
   private final NodeSwitches switches = new NodeSwitches();
   private final WorkerPool workers;
+  private final WriteStalls stalls;
+  private final ScheduledExecutorService loop;
+  private @Nullable Future<?> sampling;
   private @Nullable CopyUpkeep upkeep;
   private Shares.@Nullable Copy resizing;
 
@@ -65,7 +74,9 @@ final class StoredData implements NodeData {
     this.snapshots =
         new NodeSnapshots(storage, watermark::committedSequence, clock, node.runtime().threads());
     this.saves = new NodeSaves(storage, clock, shares.checkpoints(), snapshots);
-    this.figures = new NodeStorage(storage, watermark);
+    this.stalls = new WriteStalls(clock::monotonicNs);
+    this.loop = node.loops().iterator().next();
+    this.figures = new NodeStorage(storage, watermark, stalls);
     listener.tell(saves);
   }
 
@@ -113,12 +124,20 @@ final class StoredData implements NodeData {
     resizing = share -> settings.resize(storage, share);
     shares.add(resizing, opened);
     shares.checkpoints().add(saves);
+    Runnable sample = RootTask.of(new WriteProgress(storage, watermark, mayWrite, stalls)::sample);
+    sampling =
+        loop.scheduleWithFixedDelay(
+            sample, WriteProgress.SAMPLE_MS, WriteProgress.SAMPLE_MS, TimeUnit.MILLISECONDS);
   }
 
   /// Starts the scrub, after [#start]; it ends with [#close].
   void scrub(CopyUpkeep begun) {
     upkeep = begun;
     disks.start(begun);
+  }
+
+  WriteStalls stalls() {
+    return stalls;
   }
 
   Storage storage() {
@@ -198,6 +217,7 @@ final class StoredData implements NodeData {
   @Override
   public void bind(Metrics metrics, Config config) {
     StorageMetrics.bind(metrics, config, opened, storage, watermark, logRoom(), saves);
+    metrics.bind(MetricSpecs.WRITES_STUCK, () -> stalls.reason().isEmpty() ? 0 : 1);
   }
 
   @Override
@@ -208,6 +228,9 @@ final class StoredData implements NodeData {
 
   @Override
   public void close(boolean withCheckpoint) throws IOException {
+    if (sampling != null) {
+      sampling.cancel(false);
+    }
     shares.checkpoints().remove(saves);
     if (resizing != null) {
       shares.remove(resizing);

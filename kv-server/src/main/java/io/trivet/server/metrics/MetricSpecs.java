@@ -97,6 +97,8 @@ public final class MetricSpecs {
       gauge("trivet_disk_free_bytes", "Free space on the disk of the data.");
   public static final MetricSpec DISK_SIZE =
       gauge("trivet_disk_size_bytes", "Size of the disk of the data.");
+  public static final MetricSpec WRITES_STUCK =
+      gauge("trivet_writes_stuck", "1 while writes or transactions wait without progress, else 0.");
   public static final MetricSpec DISK_FULL =
       gauge("trivet_disk_full", "1 while writes are refused for lack of disk space, else 0.");
 
@@ -498,7 +500,8 @@ public final class MetricSpecs {
                 LOG_UNCLEAN_START,
                 DISK_FREE,
                 DISK_SIZE,
-                DISK_FULL)),
+                DISK_FULL,
+                WRITES_STUCK)),
         new Section(
             "Checkpoint",
             Scope.DATA,

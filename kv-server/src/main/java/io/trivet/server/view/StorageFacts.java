@@ -84,4 +84,9 @@ public interface StorageFacts {
 
   /// Whether the log takes writes: it has not failed, and its disk has space.
   boolean isLogWorking();
+
+  /// Why writes make no progress; empty if they do, or if there are none.
+  default String writeStall() {
+    return "";
+  }
 }

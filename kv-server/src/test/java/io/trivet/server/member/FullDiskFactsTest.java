@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.ReleasePermit;
+import io.trivet.server.commit.WriteStalls;
 import io.trivet.server.failover.CopyHealth;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.process.FatalError;
@@ -51,7 +52,11 @@ final class FullDiskFactsTest {
 
   @Test
   void theLogDoesNotWorkWhileWritesAreRefused() throws IOException {
-    NodeStorage facts = new NodeStorage(storage, new CommitWatermark(0, ReleasePermit.ALWAYS));
+    NodeStorage facts =
+        new NodeStorage(
+            storage,
+            new CommitWatermark(0, ReleasePermit.ALWAYS),
+            new WriteStalls(clock::monotonicNs));
     assertThat(facts.isLogWorking()).isTrue();
     disk.limitTo(1L << 30);
     storage.diskReserve().bytes(Long.MAX_VALUE);

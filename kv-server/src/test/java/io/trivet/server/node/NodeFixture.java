@@ -396,6 +396,11 @@ public final class NodeFixture implements AutoCloseable {
     isDiskShort = isShort;
   }
 
+  /// The data of this node.
+  public Keyspace keyspace() {
+    return keyspace;
+  }
+
   /// The disk has no space even for removals from now on.
   public void exhaustDisk() {
     isDiskShort = true;

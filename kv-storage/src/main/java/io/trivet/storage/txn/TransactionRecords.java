@@ -62,6 +62,11 @@ public final class TransactionRecords {
         > 0;
   }
 
+  /// The key in [#SPACE] of one of these records.
+  public Bytes key(Bytes id) {
+    return keyOf(tag, id);
+  }
+
   /// The slot of these records.
   public int slot() {
     return slot;

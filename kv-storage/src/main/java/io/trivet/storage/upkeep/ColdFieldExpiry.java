@@ -54,7 +54,7 @@ final class ColdFieldExpiry {
 
   /// Makes one frame, with all the reads that it takes; returns whether it did.
   private boolean expireSome(ColdKey key, long nowMs) throws StoreException {
-    while (true) {
+    for (int misses = 0; misses < PAGES_A_STEP; misses++) {
       int database = txn.keyspace().databaseOf(key.space());
       if (database < 0) {
         return false;
@@ -81,6 +81,7 @@ final class ColdFieldExpiry {
         return false;
       }
     }
+    return false;
   }
 
   /// False if memory has no room, or the key itself has left it.

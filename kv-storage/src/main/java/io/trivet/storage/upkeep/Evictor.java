@@ -223,8 +223,13 @@ public final class Evictor implements ReadRoom {
   }
 
   /// True if somebody waits for room.
-  boolean isAwaited() {
+  public boolean isAwaited() {
     return waits.first() != null;
+  }
+
+  /// How many waits for room have been served or refused.
+  public long endedWaits() {
+    return waits.ended();
   }
 
   /// True if all commands that need memory must be refused, whatever they write. Meant for each

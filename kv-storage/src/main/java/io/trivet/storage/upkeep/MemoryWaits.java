@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ final class MemoryWaits {
   private final Deque<Wait> waits = new ArrayDeque<>(); // Threads: under its own lock
   private volatile @Nullable Wait first;
   private boolean isClosed;
+  private final LongAdder ended = new LongAdder();
 
   /// Whether there is room for a wait beside what was promised to others just now.
   @FunctionalInterface
@@ -90,8 +92,14 @@ final class MemoryWaits {
       }
       first = waits.peekFirst();
     }
+    ended.add((long) served.size() + refused.size());
     served.forEach(wait -> wait.end.accept(null));
     refused.forEach(wait -> wait.end.accept(new MemoryFullException(wait.bytes)));
+  }
+
+  /// How many waits have been served or refused.
+  long ended() {
+    return ended.sum();
   }
 
   /// Refuses all who wait, and who will: nobody makes room any more.

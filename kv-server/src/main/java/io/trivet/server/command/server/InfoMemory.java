@@ -129,6 +129,7 @@ final class InfoMemory {
     text.field("trivet_disk_free_bytes", storage.diskFreeBytes());
     text.field("trivet_disk_size_bytes", storage.diskSizeBytes());
     corruption(text, session);
+    writeStall(text, session);
     backups(text, server.backups());
   }
 
@@ -142,6 +143,14 @@ final class InfoMemory {
     text.flag("trivet_copy_corrupt", !reason.isEmpty());
     if (!reason.isEmpty()) {
       text.field("trivet_copy_corrupt_reason", reason.replaceAll("\\p{Cntrl}", " "));
+    }
+  }
+
+  /// It concerns one member, so the node port of a cluster does not have it.
+  private static void writeStall(InfoText text, SessionAccess session) {
+    String reason = session.server().storage().writeStall();
+    if (!reason.isEmpty() && (session.server().cluster() == null || !session.isOnOwnPort())) {
+      text.field("trivet_writes_stuck_reason", reason);
     }
   }
 

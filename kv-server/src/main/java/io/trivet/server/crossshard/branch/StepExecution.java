@@ -45,9 +45,9 @@ final class StepExecution implements BranchTask.Work {
   private static final int LOOP_TRANSACTIONS = 256;
 
   /// Commands with more cold values run in groups of [#COLD_RUNS], which keep less in memory.
-private static final int MAX_COLD_VALUES = 64;
+  private static final int MAX_COLD_VALUES = 64;
 
-private static final int COLD_RUNS = 16;
+  private static final int COLD_RUNS = 16;
 
   private final Draft draft;
   private final Reservation holder;

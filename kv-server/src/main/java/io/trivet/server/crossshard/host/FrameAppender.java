@@ -3,6 +3,8 @@ package io.trivet.server.crossshard.host;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.trivet.raft.agent.AgentScheduler;
+import io.trivet.server.commit.WriteStalls;
+import io.trivet.server.commit.WriteStalls.Cause;
 import io.trivet.server.crossshard.protocol.TransactionFrame;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.draft.DraftBatches;
@@ -24,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Appends the protocol's frames in one epoch. A frame that cannot be appended now is tried again
-/// until the epoch ends, and never refused (T10).
+/// until the epoch ends, and never refused (T10). Each wait is reported to the [WriteStalls].
 ///
 /// Before each further batch of a large draft, it lets eviction and the standbys catch up, so that
 /// no copy has to keep or to replay many batches at once (ADR 0102).
@@ -53,6 +55,8 @@ final class FrameAppender {
 
     long maxBatchBytes = DraftBatches.UNLIMITED;
 
+    boolean hasFailedToLoad;
+
     Pending(TransactionFrame frame, LongConsumer appended) {
       this.content = new FrameContent(frame);
       this.appended = appended;
@@ -66,8 +70,9 @@ final class FrameAppender {
   private final AgentScheduler thread;
   private final Residence residence;
   private final LongSupplier standbysApplied;
+  private final WriteStalls stalls;
   private final List<Pending> waiting = new ArrayList<>();
-  private final Set<Pending> pinning = new LinkedHashSet<>();
+  private final Set<Pending> delayed = new LinkedHashSet<>();
   private long retryNs = FIRST_RETRY_NS;
 
   /// The end of the WAL before the latest batch: the standbys may be one batch behind.
@@ -84,7 +89,9 @@ final class FrameAppender {
       Storage storage,
       FrameRunner runner,
       AgentScheduler thread,
-      LongSupplier standbysApplied) {
+      LongSupplier standbysApplied,
+      WriteStalls stalls) {
+    this.stalls = stalls;
     this.standbysApplied = standbysApplied;
     this.shard = shard;
     this.epoch = epoch;
@@ -124,6 +131,7 @@ final class FrameAppender {
     if (standbysApplied.getAsLong() < sequence && thread.nowNs() - deadlineNs < 0) {
       thread.after(FIRST_RETRY_NS, () -> pace(frame, sequence, deadlineNs));
     } else {
+      report(frame, Cause.LOAD);
       runner.awaitRoom(NoRoomException.ofTransaction(0), _ -> thread.execute(() -> attempt(frame)));
     }
   }
@@ -132,8 +140,9 @@ final class FrameAppender {
     if (isStopped) {
       return;
     }
-    if (isHeld() || !storage.log().hasRoom(frame.content.bytes())) {
-      retryLater(frame);
+    Cause obstacle = obstacle(frame);
+    if (obstacle != null) {
+      retryLater(frame, obstacle);
       return;
     }
     if (storage.keyspace().allowsFormat4() || frame.content.continuesDraft()) {
@@ -148,28 +157,54 @@ final class FrameAppender {
       load(frame, miss.keys());
       return;
     } catch (NoRoomException need) {
+      reportLoad(frame);
       runner.awaitRoom(need, failure -> thread.after(FIRST_RETRY_NS, () -> loaded(frame, failure)));
       return;
     } catch (SlotTakenException _) {
-      retryLater(frame);
+      retryLater(frame, Cause.SCRIPT);
       return;
     }
     frame.content.committed();
     if (frame.content.continuesDraft()) {
       beforeLastBatch = before;
     }
-    releaseKept(frame);
+    forget(frame);
     long end = sequence == 0 ? storage.appendEmptyFrame(epoch) : sequence;
     writeSoon();
     frame.appended.accept(end);
   }
 
   /// A standby before peer version 3 could not apply the frame (ADR 0028).
-  private boolean isHeld() {
-    return !isOpen || runner.isHeld() || storage.keyspace().hasOlderPeers();
+  private @Nullable Cause obstacle(Pending frame) {
+    if (!isOpen || runner.isHeld()) {
+      return Cause.HOLD;
+    }
+    if (storage.keyspace().hasOlderPeers()) {
+      return Cause.OLD_PEERS;
+    }
+    return storage.log().hasRoom(frame.content.bytes()) ? null : Cause.WAL_SPACE;
   }
 
-  private void retryLater(Pending frame) {
+  private void report(Pending frame, Cause cause) {
+    delayed.add(frame);
+    stalls.waiting(frame, cause);
+  }
+
+  private void reportLoad(Pending frame) {
+    Cause failure =
+        frame.maxBatchBytes == DraftBatches.UNLIMITED ? Cause.OLD_PEERS : Cause.FAILED_LOAD;
+    report(frame, frame.hasFailedToLoad ? failure : Cause.LOAD);
+  }
+
+  private void forget(Pending frame) {
+    if (delayed.remove(frame)) {
+      releaseKept(frame);
+      stalls.ended(frame);
+    }
+  }
+
+  private void retryLater(Pending frame, Cause cause) {
+    report(frame, cause);
     if (waiting.isEmpty()) {
       thread.after(retryNs, this::retryAll);
     }
@@ -192,7 +227,7 @@ final class FrameAppender {
         residence.keep(key);
       }
     }
-    pinning.add(frame);
+    reportLoad(frame);
     runner.load(keys, failure -> thread.execute(() -> loaded(frame, failure)));
   }
 
@@ -207,6 +242,8 @@ final class FrameAppender {
       attempt(frame);
       return;
     }
+    frame.hasFailedToLoad = true;
+    reportLoad(frame);
     LOG.error(
         "cannot load the keys of a transaction across shards; they stay reserved, and the load is"
             + " repeated every second shard={} reason={}",
@@ -216,16 +253,13 @@ final class FrameAppender {
   }
 
   private void releaseKept(Pending frame) {
-    if (!frame.kept.isEmpty()) {
-      frame.kept.forEach(residence::release);
-      frame.kept.clear();
-      pinning.remove(frame);
-    }
+    frame.kept.forEach(residence::release);
+    frame.kept.clear();
   }
 
   /// Lets the keys of frames that will never be appended leave memory again; after [#stop].
   void close() {
-    List.copyOf(pinning).forEach(this::releaseKept);
+    List.copyOf(delayed).forEach(this::forget);
   }
 
   /// One write covers the frames of a whole turn of the event loop.

@@ -6,6 +6,7 @@ import io.trivet.raft.GroupConfig;
 import io.trivet.raft.ShardState;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.AgentScheduler;
+import io.trivet.server.commit.WriteStalls;
 import io.trivet.server.crossshard.protocol.MalformedTransactionException;
 import io.trivet.server.crossshard.protocol.ShardEnvironment;
 import io.trivet.server.crossshard.protocol.ShardTransactions;
@@ -76,7 +77,8 @@ public final class HostedEpoch {
             host.storage(),
             host.frames(),
             thread,
-            standbysApplied);
+            standbysApplied,
+            host.stalls());
     this.waits = new CommitWaits(host.gate(), thread, requestDurable);
   }
 
@@ -130,7 +132,14 @@ public final class HostedEpoch {
           "no memory to load the transaction records; the shard does not serve until there is."
               + " Raise maxmemory shard={}",
           host.shard());
+      thread.execute(this::reportNoMemory);
       thread.after(NO_MEMORY_RETRY_NS, () -> restart(disk, started, failed));
+    }
+  }
+
+  private void reportNoMemory() {
+    if (!isStopped) {
+      host.stalls().waiting(this, WriteStalls.Cause.FAILED_LOAD);
     }
   }
 
@@ -151,6 +160,7 @@ public final class HostedEpoch {
       return;
     }
     isStarted = true;
+    host.stalls().ended(this);
     if (!records.isEmpty()) {
       LOG.info("recovered transactions across shards records={}", records.size());
       // A standby must have fsynced them too before it is admitted (T12).
@@ -237,6 +247,7 @@ public final class HostedEpoch {
     host.registry().remove(shard);
     thread.execute(() -> {
       appender.close();
+      host.stalls().ended(this);
       if (isStarted) {
         shard.transactions().stop();
       }

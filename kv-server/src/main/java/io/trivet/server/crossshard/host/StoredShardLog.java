@@ -2,6 +2,7 @@ package io.trivet.server.crossshard.host;
 
 import io.trivet.server.crossshard.protocol.ShardLog;
 import io.trivet.server.crossshard.protocol.TransactionFrame;
+import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.store.StoreException;
@@ -38,12 +39,24 @@ final class StoredShardLog implements ShardLog {
           List.of(new TransactionRecords(txn), TransactionRecords.ofProgress(txn))) {
         txn.begin(0, 0);
         for (Bytes id : kind.ids()) {
-          records.add(read(storage, txn, kind, id));
+          records.add(readPinned(storage, txn, kind, id));
         }
       }
       return records;
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  /// A record that is larger than the free memory could otherwise be evicted after every load.
+  private static Bytes readPinned(Storage storage, OwnedTxn txn, TransactionRecords kind, Bytes id)
+      throws StoreException {
+    Residence residence = new Residence(storage.keyspace());
+    residence.keep(kind.key(id));
+    try {
+      return read(storage, txn, kind, id);
+    } finally {
+      residence.release(kind.key(id));
     }
   }
 

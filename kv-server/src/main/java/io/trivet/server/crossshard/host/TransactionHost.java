@@ -3,6 +3,7 @@ package io.trivet.server.crossshard.host;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.commit.ReplyGate;
+import io.trivet.server.commit.WriteStalls;
 import io.trivet.server.crossshard.protocol.ShardBranches;
 import io.trivet.server.crossshard.protocol.TransactionLimits;
 import io.trivet.storage.member.Storage;
@@ -27,6 +28,7 @@ public record TransactionHost(
     EventLoop loop,
     Storage storage,
     ReplyGate gate,
+    WriteStalls stalls,
     FrameRunner frames,
     Function<RunningShard, ShardBranches> branches,
     LongSupplier timeoutMs,
@@ -35,6 +37,34 @@ public record TransactionHost(
 
   private static final long MAX_EXECUTION_MS = 30_000;
   private static final long MAX_BYTES = 256L << 20;
+
+  /// A host whose waits are not monitored.
+  public TransactionHost(
+      int shard,
+      Supplier<SlotRange> slotsInMap,
+      RunningShards registry,
+      EventLoop loop,
+      Storage storage,
+      ReplyGate gate,
+      FrameRunner frames,
+      Function<RunningShard, ShardBranches> branches,
+      LongSupplier timeoutMs,
+      Clock clock,
+      RandomGenerator random) {
+    this(
+        shard,
+        slotsInMap,
+        registry,
+        loop,
+        storage,
+        gate,
+        new WriteStalls(clock::monotonicNs),
+        frames,
+        branches,
+        timeoutMs,
+        clock,
+        random);
+  }
 
   /// Half a frame leaves room for the rest of a record, and for a draft that grows when it is
   /// applied.

@@ -243,7 +243,6 @@ final class Participation {
         new TransactionFrame(branch, record, List.of(), prepares),
         position -> {
           if (branch.isPartlyApplied()) {
-            preparedAtMs = Math.max(0, context.environment.wallMs().getAsLong());
             finish(List.of(), _ -> {});
           } else {
             end();
@@ -257,6 +256,9 @@ final class Participation {
   private void finish(List<LogPosition> dependencies, Consumer<LogPosition> finished) {
     enter(State.FINISHING);
     markOverdue(LocalBranch.NOT_OVERDUE);
+    if (branch.isPartlyApplied()) { // its age is the time without progress
+      preparedAtMs = Math.max(0, context.environment.wallMs().getAsLong());
+    }
     context.append(
         new TransactionFrame(branch, null, isAtHome() ? List.of() : List.of(id), dependencies),
         position -> {

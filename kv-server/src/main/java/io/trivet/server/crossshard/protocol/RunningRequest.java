@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class RunningRequest {
   private static final int MOST_RESTARTS = 3;
 
+  /// Nothing should conflict with a request that has all shards; this ends one for which that
+  /// fails.
+  private static final int MAX_CONFLICTS = 64;
+
   /// The pause after an unavailable shard doubles, because each attempt reserves keys on the
   /// others.
   private static final long FIRST_PAUSE_NS = MILLISECONDS.toNanos(20);
@@ -149,6 +153,7 @@ final class RunningRequest {
     abandonAttempt();
     switch (refusal) {
       case Outcome outcome -> end(outcome);
+      case Refusal.Conflict _ when restarts >= MAX_CONFLICTS -> end(new Outcome.TimedOut());
       case Refusal.Conflict _ -> retryAtOnce(isOnNewKey, hasWaited);
       case Refusal.Unavailable _ when !request.waitsForShards() -> end(new Outcome.Cancelled());
       case Refusal.Unavailable(int shard) -> retryLater(shard);

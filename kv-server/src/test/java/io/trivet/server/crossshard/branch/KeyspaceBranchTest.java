@@ -372,23 +372,37 @@ final class KeyspaceBranchTest {
     assertThat(writer.outcome()).isEqualTo(true);
   }
 
-  @Test void manyColdValuesOfAStepAreNotKeptTogether() {
-IntStream.range(0, 200).forEach(i -> node.disk().put(0, "{a}" + i, "v".repeat(10_000)));
-node.disk().afterLoading(() -> { node.disk().evictAll(); assertThat(node.keyspace().nativeBytes()).isLessThan(300_000); });
-BranchDriver writer = open().hold(new Claim.Shard(true));
-assertThat(writer.run(IntStream.range(0, 200).mapToObj(i -> "APPEND {a}" + i + " x").toArray(String[]::new))).isEqualTo(Reply.integer(10_001)); }
+  @Test
+  void manyColdValuesOfAStepAreNotKeptTogether() {
+    IntStream.range(0, 200).forEach(i -> node.disk().put(0, "{a}" + i, "v".repeat(10_000)));
+    node.disk()
+        .afterLoading(() -> {
+          node.disk().evictAll();
+          assertThat(node.keyspace().nativeBytes()).isLessThan(300_000);
+        });
+    BranchDriver writer = open().hold(new Claim.Shard(true));
+    assertThat(
+            writer.run(
+                IntStream.range(0, 200)
+                    .mapToObj(i -> "APPEND {a}" + i + " x")
+                    .toArray(String[]::new)))
+        .isEqualTo(Reply.integer(10_001));
+  }
 
   /// T10: the fixture's memory limit is 4 MiB.
-@Test void belowPeerVersion4NoDraftIsPreparedThatOneFrameCannotApply() {
-node.keyspace().allowsFormat4(false);
-IntStream.range(0, 6).forEach(i -> node.disk().put(0, "k" + i, "v".repeat(1_000_000)));
-BranchDriver writer = open().hold(new Claim.Shard(true));
-writer.run("DEL k0 k1 k2 k3 k4");
-assertThat(writer.branch.secureRoom()).isNull();
-writer.run("DEL k5");
-assertThat(writer.branch.secureRoom()).isEqualTo(KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY)); }
+  @Test
+  void belowPeerVersion4NoDraftIsPreparedThatOneFrameCannotApply() {
+    node.keyspace().allowsFormat4(false);
+    IntStream.range(0, 6).forEach(i -> node.disk().put(0, "k" + i, "v".repeat(1_000_000)));
+    BranchDriver writer = open().hold(new Claim.Shard(true));
+    writer.run("DEL k0 k1 k2 k3 k4");
+    assertThat(writer.branch.secureRoom()).isNull();
+    writer.run("DEL k5");
+    assertThat(writer.branch.secureRoom())
+        .isEqualTo(KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY));
+  }
 
-@Test
+  @Test
   void coldKeysAreLoadedTogether() {
     List<String> keys = numbered("cold", 50);
     keys.forEach(key -> node.disk().put(0, key, "1"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.SimWorld;
+import io.trivet.server.commit.WriteStalls;
 import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.TransactionFrame;
 import io.trivet.server.crossshard.protocol.TransactionRecord.Decision;
@@ -26,6 +27,7 @@ import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,7 @@ final class FrameAppenderTest implements FrameRunner, AgentScheduler {
   private final ArrayDeque<RuntimeException> obstacles = new ArrayDeque<>();
   private final ArrayDeque<Consumer<@Nullable IOException>> waits = new ArrayDeque<>();
   private final List<Long> appended = new ArrayList<>();
+  private final WriteStalls stalls = new WriteStalls(world::nowNs);
   private Storage storage;
   private OwnedTxn txn;
   private FrameAppender appender;
@@ -61,7 +64,7 @@ final class FrameAppenderTest implements FrameRunner, AgentScheduler {
     storage.beginEpoch(1);
     storage.keyspace().hasOlderPeers(false);
     txn = storage.transaction();
-    appender = new FrameAppender(1, 1, storage, this, this, () -> Long.MAX_VALUE);
+    appender = new FrameAppender(1, 1, storage, this, this, () -> Long.MAX_VALUE, stalls);
     appender.open();
   }
 
@@ -119,6 +122,38 @@ final class FrameAppenderTest implements FrameRunner, AgentScheduler {
     appender.stop();
     isHeld = false;
     assertWaiting();
+  }
+
+  @Test
+  void reportsALoadThatKeepsFailingUntilItSucceeds() {
+    ColdKey cold = new Residence(storage.keyspace()).coldKey(0, 0, Bytes.utf8("key"), true);
+    storage.keyspace().allowsFormat4(true);
+    obstacles.addAll(Collections.nCopies(100, new ColdMissException(cold)));
+    appender.append(DECISION, appended::add);
+    for (int i = 0; i < 15; i++) {
+      waits.remove().accept(new IOException("planted"));
+      assertWaiting();
+    }
+    assertThat(stalls.reason()).contains("stuck for 30 s", "cannot load its keys");
+
+    obstacles.clear();
+    waits.remove().accept(null);
+    assertAppendedOnce();
+    assertThat(stalls.reason()).isEmpty();
+  }
+
+  @Test
+  void reportsAHoldOnlyAfterAMinuteAndNotAfterTheEpoch() {
+    isHeld = true;
+    appender.append(DECISION, appended::add);
+    world.runUntil(world.nowNs() + 59_000 * MS, () -> {});
+    assertThat(stalls.reason()).isEmpty();
+    assertWaiting();
+    assertThat(stalls.reason()).contains("backup");
+
+    appender.stop();
+    appender.close();
+    assertThat(stalls.reason()).isEmpty();
   }
 
   private void assertWaiting() {

@@ -1,0 +1,129 @@
+package io.trivet.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.trivet.it.group.Patience;
+import io.trivet.it.process.KvCommand;
+import io.trivet.it.process.NodeProcess;
+import io.trivet.it.wire.Wire;
+import io.trivet.raft.PeerVersions;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A script across shards changes more cold data than fits in memory (T10, T14).
+final class LargeFinishIT {
+  private static final int KEYS = 40;
+  private static final int VALUE_BYTES = 2_000_000;
+
+  /// Replies differ from key to key, so that b8b2bd16 does not run many of these commands at once.
+  private static final String APPEND =
+      """
+      for i = 1, ARGV[1] do
+        redis.call('APPEND', '{a}' .. i, 'y')
+        redis.call('ECHO', redis.call('GETRANGE', '{a}' .. i, 0, i))
+      end
+      return redis.call('INCR', KEYS[1]) + redis.call('INCR', '{c}runs')
+      """;
+
+  @TempDir private Path folder;
+  @AutoClose private ProcessCluster cluster;
+
+  @BeforeEach
+  void configure() {
+    cluster = new ProcessCluster(folder).options("--maxmemory=32mb", "--metrics-port=auto");
+  }
+
+  @Test
+  @Tag("servers")
+  void aWriterAndHomeFinishAndContinueAfterACrash() throws IOException {
+    cluster.create();
+    Patience.until(
+        cluster::logs,
+        () ->
+            cluster
+                .kv("upgrade-check @1")
+                .output()
+                .contains("in force: " + PeerVersions.KNOWN.newest()));
+    fill();
+    assertThat(append("{b}runs")).isEqualTo("2");
+    assertAppended(1);
+    assertThat(append("{a}runs")).isEqualTo("3");
+    cluster.kill(1, 2, 3);
+    cluster.start(1, 2, 3);
+    assertAppended(2);
+  }
+
+  @Test
+  @Tag("upgrade")
+  void aShardThatTheReleaseLeftStuckIsReportedAndFinishesAtPeerVersion4() throws IOException {
+    String released = System.getProperty("trivet.released.b8b2bd16", "");
+    assertThat(released).as("-Dtrivet.released.b8b2bd16, that release's launcher").isNotEmpty();
+    cluster
+        .command(_ ->
+            List.of("env", "KV_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Xmx256m", released, "server"))
+        .create();
+    fill();
+    assertThat(append("{b}runs")).isEqualTo("2");
+    Patience.until(cluster::logs, () -> cluster.logs().contains("cannot load the keys"));
+
+    cluster.kill(1, 2, 3);
+    cluster.command(_ -> NodeProcess.command(ProcessCluster.HEAP_MB));
+    ProcessCluster.FIRST_NODES.forEach(node -> cluster.launch(node, "max-peer-version 3"));
+    assertReportedAsStuck();
+
+    cluster.kill(1, 2, 3);
+    cluster.start(1, 2, 3);
+    assertAppended(1);
+    cluster.awaitWhole();
+  }
+
+  private void assertReportedAsStuck() throws IOException {
+    Patience.until(
+        cluster::logs,
+        () -> cluster.kv("status @1").output().contains("needs a newer peer version"));
+    KvCommand status = cluster.kv("status @1");
+    assertThat(status.exitCode()).isOne();
+    Matcher stuck =
+        Pattern.compile("shard 3 on n(\\d): writes have been stuck").matcher(status.output());
+    assertThat(stuck.find()).as(status.output()).isTrue();
+    URI ready =
+        URI.create(
+            "http://127.0.0.1:" + cluster.metricsPort(Integer.parseInt(stuck.group(1))) + "/ready");
+    assertThatThrownBy(() -> ready.toURL().openStream().close()).hasMessageContaining("code: 503");
+    try (Wire wire = cluster.connect(1)) {
+      assertThat(wire.call("STRLEN", "{a}1").text()).contains("SHARDDOWN", "shard 3");
+    }
+  }
+
+  private void fill() {
+    cluster.served(1, "MSETNX", "{b}ready", "1", "{c}ready", "1");
+    for (int i = 1; i <= KEYS; i++) {
+      cluster.served(1, "SETRANGE", "{a}" + i, "" + (VALUE_BYTES - 1), "x");
+    }
+  }
+
+  /// @param counter its shard coordinates
+  private String append(String counter) throws IOException {
+    try (Wire wire = cluster.connect(1)) {
+      return wire.call("EVAL", APPEND, "1", counter, "" + KEYS).text();
+    }
+  }
+
+  private void assertAppended(int times) {
+    for (int i = 1; i <= KEYS; i++) {
+      assertThat(cluster.served(1, "STRLEN", "{a}" + i).text())
+          .isEqualTo("" + (VALUE_BYTES + times));
+    }
+    assertThat(cluster.served(1, "GET", "{c}runs").text()).isEqualTo("" + times);
+  }
+}
