@@ -52,11 +52,10 @@ public final class Main {
     Thread stopper = Server.THREADS.newThread(() -> stopBySignal(running.get()));
     stopper.setName("stop");
     Runtime.getRuntime().addShutdownHook(stopper);
-    Thread watchdog =
+    CountDownLatch stopped = new CountDownLatch(1);
         Server.THREADS
             .daemons("gc-watchdog")
-            .newThread(() -> GcWatchdog.run(new SystemClock()::monotonicNs));
-    watchdog.start();
+            .newThread(() -> GcWatchdog.run(new SystemClock()::monotonicNs, stopped)).start();
     try {
       Server server = start(source, console);
       running.set(server);
@@ -68,7 +67,7 @@ public final class Main {
         throw new IOException("the server did not stop cleanly; see its log");
       }
     } finally {
-      watchdog.interrupt();
+      stopped.countDown();
       forget(stopper);
     }
   }

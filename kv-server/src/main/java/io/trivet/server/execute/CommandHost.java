@@ -91,7 +91,7 @@ final class CommandHost implements ScriptHost, CallingScript {
   @Override
   public long wallUs() {
     if (wallUs == NOT_ASKED) {
-      wallUs = context.services().clock().wallUs();
+      wallUs = context.timeUs();
     }
     return wallUs;
   }

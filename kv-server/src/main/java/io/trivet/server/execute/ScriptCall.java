@@ -150,7 +150,9 @@ public final class ScriptCall implements ScriptScope, ScriptContext {
     return seed;
   }
 
-  @Override
+  @Override public long timeUs() { return attempt.txn().keyspace().scriptClock().advance(services().clock().wallUs()); }
+
+@Override
   public long checkTime() {
     return attempt.limits().checkTime();
   }

@@ -34,7 +34,10 @@ public interface ScriptContext {
   /// key or to another shard would be drawn too rarely.
   long randomSeed();
 
-  /// Enforces the time limit, and returns the monotonic time.
+  /// The time for TIME: no earlier script on the declared keys has seen a later one (ADR 0107).
+long timeUs();
+
+/// Enforces the time limit, and returns the monotonic time.
   long checkTime();
 
   /// Whether the script was killed in a way that its [RunningScript] does not show.

@@ -1,5 +1,6 @@
 package io.trivet.server.process;
 
+import java.util.concurrent.CountDownLatch;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -9,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Ends a process that only collects garbage. The Serial and G1 collectors throw no
+/// Ends a process that only collects garbage (ADR 0106). The Serial and G1 collectors throw no
 /// `OutOfMemoryError` while each collection frees a little, so such a node would neither serve nor
 /// be restarted.
 ///
@@ -36,15 +37,12 @@ public final class GcWatchdog {
     this.lastMs = nowMs;
   }
 
-  /// Watches this JVM until the thread is interrupted.
-  public static void run(LongSupplier monotonicNs) {
+  /// Watches this JVM until the server has stopped.
+  public static void run(LongSupplier monotonicNs, CountDownLatch stopped) {
     GcWatchdog watchdog = new GcWatchdog(TimeUnit.NANOSECONDS.toMillis(monotonicNs.getAsLong()));
     List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
     try {
-      do {
-        Thread.sleep(PERIOD_MS);
-      } while (!watchdog.sample(collectors, monotonicNs.getAsLong()));
-      FatalError.haltForFullHeap();
+      while (!stopped.await(PERIOD_MS, TimeUnit.MILLISECONDS)) { if (watchdog.sample(collectors, monotonicNs.getAsLong())) { FatalError.haltForFullHeap(); } }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.process;
 
+import java.util.concurrent.CountDownLatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.time.SystemClock;
@@ -82,7 +83,7 @@ final class GcWatchdogTest {
 
     public static void main(String[] arguments) {
       FatalError.catchUncaught();
-      Thread.ofPlatform().daemon().start(() -> GcWatchdog.run(new SystemClock()::monotonicNs));
+      Thread.ofPlatform().daemon().start(() -> GcWatchdog.run(new SystemClock()::monotonicNs, new CountDownLatch(1)));
       Runtime jvm = Runtime.getRuntime();
       byte[][] kept = new byte[(int) (jvm.maxMemory() / 256)][];
       System.gc();

@@ -20,7 +20,7 @@ final class HeldSlots {
 
   private boolean all;
   private boolean isImpatient;
-  private boolean isLasting;
+  private boolean isLasting; private Runnable afterWait = () -> {};
 
   HeldSlots(SlotLocks locks) {
     this.locks = locks;
@@ -31,7 +31,10 @@ final class HeldSlots {
     isImpatient = true;
   }
 
-  /// Until [#unlock] this is the lasting transaction; it holds nothing yet.
+  /// Runs an action whenever it may have waited for a slot.
+void afterWait(Runnable action) { afterWait = action; }
+
+/// Until [#unlock] this is the lasting transaction; it holds nothing yet.
   void lasting() {
     locks.lastingThread(Thread.currentThread());
     isLasting = true;
@@ -122,10 +125,7 @@ final class HeldSlots {
   /// Returns false if another transaction, the lasting one, has the slot.
   private boolean take(int slot) {
     if (isLasting) {
-      locks.lockLasting(slot);
-      return true;
-    }
-    return locks.lockUnlessLasting(slot);
+      locks.lockLasting(slot); } else if (locks.tryLock(slot)) { return true; } else if (!locks.lockUnlessLasting(slot)) { return false; } afterWait.run(); return true;
   }
 
   /// Waits, holding nothing, until the lasting transaction has let a slot go.
@@ -134,7 +134,7 @@ final class HeldSlots {
       throw new SlotTakenException();
     }
     locks.lock(slot);
-    locks.unlock(slot);
+    locks.unlock(slot); afterWait.run();
   }
 
   boolean holds(int slot) {

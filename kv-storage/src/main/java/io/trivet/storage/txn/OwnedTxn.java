@@ -1,5 +1,6 @@
 package io.trivet.storage.txn;
 
+import io.trivet.storage.time.Clock;
 import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.event.ChangeListener;
 import io.trivet.storage.event.KeyReader;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: one, the owner's. The object is reused from transaction to transaction.
 public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
-  private long replayedSequence;
+  private long replayedSequence; private boolean keepsTime;
 
   /// A transaction object for one thread.
   ///
@@ -50,7 +51,7 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
   /// since 1970: deadlines are judged by it, and it goes into the frame.
   public void begin(int databaseNumber, long clockMs) {
     useDatabase(databaseNumber);
-    nowMs = clockMs;
+    nowMs = clockMs; keepsTime = false;
     observedSequence = INITIAL_STATE;
     touchesAccessClock = true;
     isReadOnly = false;
@@ -69,7 +70,7 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
     begin(0, accessedAtMs);
     isReplay = true;
     replayedSequence = sequence;
-    touchesAccessClock = accessedAtMs != 0;
+    touchesAccessClock = accessedAtMs != 0; if (accessedAtMs != 0) { keyspace().scriptClock().replayed(accessedAtMs); }
   }
 
   /// Changes nothing from now until the commit: on a standby, and for reads that must leave no
@@ -94,9 +95,10 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
     reserved.exempt();
   }
 
-  /// Until the next [#begin], this reservation is not in its way.
+  /// Until the next [#begin], this reservation is not in its way, and the time stays that of its
+/// holder.
   public void actFor(Reservation holder) {
-    reserved.actFor(holder);
+    reserved.actFor(holder); keepsTime = true;
   }
 
   @Override
@@ -138,7 +140,11 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
 
   // Lock
 
-  /// For event loops: locking throws [SlotTakenException] instead of waiting for a [#lasting] one.
+  /// From now on, a transaction that waits for a slot before it has used any key reads the time
+/// again. Otherwise a key could expire as it is set.
+public void readTimeAfterWaits(Clock clock) { held.afterWait(() -> { if (!keepsTime && entries.size() == 0) { nowMs = clock.wallMs(); } }); }
+
+/// For event loops: locking throws [SlotTakenException] instead of waiting for a [#lasting] one.
   public void impatient() {
     held.impatient();
   }
@@ -231,7 +237,7 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
 
   private long append() {
     changes.finish(entries);
-    long appended = frame.append(keyspace().epoch(), nowMs);
+    long appended = frame.append(keyspace().epoch(), frame.hasEffects() ? keyspace().scriptClock().frameMs(nowMs) : nowMs);
     long sequence = isReplay ? replayedSequence : appended;
     ChangeListener listener = keyspace().changeListener();
     if (listener != null) {

@@ -113,7 +113,10 @@ final class CallLog {
     return isPredicting;
   }
 
-  /// Whether the script has been given any predicted reply; from any thread.
+  /// The heap that the logged commands and replies take.
+long bytes() { return bytes; }
+
+/// Whether the script has been given any predicted reply; from any thread.
   boolean hasPredicted() {
     return hasPredicted;
   }

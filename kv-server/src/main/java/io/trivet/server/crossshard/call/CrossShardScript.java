@@ -47,6 +47,8 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   /// A script that logs more than this makes its present pass the last.
   private static final int MOST_UNTOLD = 20_000;
 
+private static final int UNTOLD_BYTES = 256;
+
   private final CrossShardScripts owner;
   private final Session session;
   private final ScriptRounds rounds;
@@ -65,10 +67,10 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   private Set<Bytes> named = Set.of();
 
   private boolean hasRound;
-  private long meteredBytes;
+  private long meteredBytes; private long untoldBytes;
 
-  /// The first pass that has run a command without data. All passes tell its time.
-  private @Nullable CallingScript clock;
+  /// The same in all passes; null until the script asks.
+private @Nullable Long timeUs;
 
   /// A function never gets predicted replies, because it could keep one in a local variable of its
   /// library.
@@ -134,10 +136,10 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
     }
   }
 
-  /// Charges Lua, its reply and the messages that wait for the commit.
+  /// Charges Lua, its reply, the calls that are kept, and the messages that wait for the commit.
   private void charge(long metered) {
     meteredBytes = metered;
-    long bytes = metered + session.publishedBytes();
+    long bytes = metered + session.publishedBytes() + log.bytes() + untoldBytes;
     RequestBudget.Verdict verdict = account.tryHold(bytes);
     if (verdict != RequestBudget.Verdict.GRANTED) {
       throw NoRoomException.ofBudget(verdict, bytes);
@@ -152,7 +154,7 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
     killSwitch.arm(found);
     while (true) {
       select(call.databaseIndex());
-      untold.clear();
+      untold.clear(); untoldBytes = 0;
       log.beginPass();
       try {
         return pass(new RunningScript(found, call.request(), 0), arguments);
@@ -177,19 +179,20 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
     return reply;
   }
 
-  /// The first round may queue behind other transactions. SCRIPT KILL is meant for those.
   private List<Reply> execute(List<Command> commands, boolean isLast) {
-    Script running = Objects.requireNonNull(script);
-    if (!hasRound) {
-      killSwitch.disarm();
-    }
-    List<Reply> replies = batches.execute(commands, running.has(ScriptFlag.ALLOW_OOM), isLast);
-    if (!hasRound) {
-      hasRound = true;
-      killSwitch.arm(running);
-    }
-    return replies;
-  }
+ boolean allowsOom = Objects.requireNonNull(script).has(ScriptFlag.ALLOW_OOM);
+ return round(() -> batches.execute(commands, allowsOom, isLast)); }
+
+@Override public long timeUs() { if (timeUs == null) { timeUs = round(() -> batches.readTime(keys, services().clock()::wallUs)); } return timeUs; }
+
+/// The first round may queue behind other transactions. SCRIPT KILL is meant for those.
+private <R> R round(Supplier<R> round) {
+ if (hasRound) { return round.get(); }
+ killSwitch.disarm();
+ R result = round.get();
+ hasRound = true;
+ killSwitch.arm(Objects.requireNonNull(script));
+ return result; }
 
   /// Whether a predicted reply may have influenced the commands; from any thread.
   boolean hasPredicted() {
@@ -218,7 +221,7 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
       reply = log.callOnce(command, () -> executeHere(command, caller));
     }
     long durationNs = services().clock().monotonicNs() - startedNs;
-    boolean isFailed = reply instanceof Reply.Failure;
+    untoldBytes += request.wordBytes(); charge(meteredBytes); boolean isFailed = reply instanceof Reply.Failure;
     int database = session.databaseIndex();
     tell(
         () -> services().observer().called(spec, session, request, database, durationNs, isFailed));
@@ -232,13 +235,12 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   }
 
   private Reply executeHere(Command command, CallingScript caller) {
-    if (clock == null) {
-      clock = caller;
-    }
+    if (command.spec().name().equals("time")) { var _ = timeUs(); // it waits for the shards, so not under the lock of the session
+ }
     Reply reply =
         whileWanted(
-            () -> SplitQueue.executeWithoutData(command.spec(), command.request(), session, clock));
-    charge(meteredBytes);
+            () -> SplitQueue.executeWithoutData(command.spec(), command.request(), session, caller));
+    
     return reply;
   }
 
@@ -282,7 +284,7 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
 
   @Override
   public void tell(Runnable telling) {
-    untold.add(telling);
+    untold.add(telling); untoldBytes += UNTOLD_BYTES;
     if (!log.isPredicting() && hasRound) {
       tellAll();
     }
@@ -290,7 +292,7 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
 
   private void tellAll() {
     untold.forEach(Runnable::run);
-    untold.clear();
+    untold.clear(); untoldBytes = 0;
   }
 
   @Override

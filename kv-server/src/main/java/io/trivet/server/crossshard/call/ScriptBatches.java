@@ -1,5 +1,7 @@
 package io.trivet.server.crossshard.call;
 
+import io.trivet.storage.value.Bytes;
+import java.util.function.LongSupplier;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.crossshard.strategy.ScriptRounds;
@@ -79,7 +81,12 @@ final class ScriptBatches {
                 error -> end.complete(new Result(List.of(), error))));
   }
 
-  private Result await(Consumer<CompletableFuture<Result>> start) {
+  /// See [ScriptRounds#readTime]; throws like [#execute].
+long readTime(List<Bytes> keys, LongSupplier wallUs) {
+ Result result = await(end -> rounds.readTime(keys, wallUs, replies -> end.complete(new Result(replies, Reply.NONE)), error -> end.complete(new Result(List.of(), error))));
+ return ((Reply.Int64) result.replies.getFirst()).value(); }
+
+private Result await(Consumer<CompletableFuture<Result>> start) {
     CompletableFuture<Result> end = new CompletableFuture<>();
     awaited = end;
     requireWanted();

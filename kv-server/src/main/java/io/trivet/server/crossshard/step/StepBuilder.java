@@ -81,7 +81,10 @@ public final class StepBuilder {
     return add(new Operation.Chunked(operation));
   }
 
-  private int add(Operation operation) {
+  /// Adds an [Operation.AdvanceClock].
+public int advanceClock(long timeUs) { return add(new Operation.AdvanceClock(timeUs)); }
+
+private int add(Operation operation) {
     operations.add(operation);
     return operations.size() - 1;
   }

@@ -15,4 +15,6 @@ public record HomeShard(
     int databases,
     LongSupplier wallMs,
     RandomGenerator random,
-    Supplier<@Nullable ChunkLimits> chunkLimits) {}
+    Supplier<@Nullable ChunkLimits> chunkLimits) {
+/// Whether all shards know the operations of that version, which has brought chunks too.
+boolean hasPeerVersion4() { return chunkLimits.get() != null; } }

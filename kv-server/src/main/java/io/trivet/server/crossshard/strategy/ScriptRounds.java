@@ -1,5 +1,7 @@
 package io.trivet.server.crossshard.strategy;
 
+import io.trivet.storage.value.Bytes;
+import java.util.function.LongSupplier;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.crossshard.protocol.AttemptId;
@@ -77,7 +79,14 @@ public final class ScriptRounds {
         : new Claim.Shard(false);
   }
 
-  /// The attempt in which the script runs.
+  /// Reserves the declared keys, and agrees with their shards on the script's time.
+///
+/// @param done gets one integer: microseconds since 1970
+public void readTime(List<Bytes> keys, LongSupplier wallUs, Consumer<List<Reply>> done, Consumer<Reply> failed) {
+ CommandRounds rounds = rounds(false);
+ rounds.run(List.of(new ScriptTime(rounds.planner(), keys, wallUs).plan()), false, done, failed); }
+
+/// The attempt in which the script runs.
   public AttemptId attempt() {
     return execution.id();
   }
