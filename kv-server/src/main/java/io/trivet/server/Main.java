@@ -53,9 +53,10 @@ public final class Main {
     stopper.setName("stop");
     Runtime.getRuntime().addShutdownHook(stopper);
     CountDownLatch stopped = new CountDownLatch(1);
-        Server.THREADS
-            .daemons("gc-watchdog")
-            .newThread(() -> GcWatchdog.run(new SystemClock()::monotonicNs, stopped)).start();
+    Server.THREADS
+        .daemons("gc-watchdog")
+        .newThread(() -> GcWatchdog.run(new SystemClock()::monotonicNs, stopped))
+        .start();
     try {
       Server server = start(source, console);
       running.set(server);

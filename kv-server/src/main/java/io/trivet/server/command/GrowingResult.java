@@ -1,5 +1,7 @@
 package io.trivet.server.command;
 
+import io.trivet.storage.memory.RequestBudget;
+import io.trivet.storage.memory.RequestMeter;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
@@ -11,7 +13,7 @@ import io.trivet.storage.value.ZSetValue;
 /// have more than half of the heap: to ask for room when it is whole would be too late.
 public final class GrowingResult {
   /// So much the heap can spare. For more no command waits: it has room at once, or is refused.
-  private static final long SPARE_BYTES = Runtime.getRuntime().maxMemory() / 4;
+  private static final long SPARE_BYTES = RequestBudget.NODE_BYTES / 2;
 
   private GrowingResult() {}
 
@@ -32,5 +34,6 @@ public final class GrowingResult {
     if (bytes > SPARE_BYTES) {
       txn.keyspace().requireRoom(bytes, true);
     }
+    RequestMeter.reply(bytes);
   }
 }

@@ -150,9 +150,12 @@ public final class ScriptCall implements ScriptScope, ScriptContext {
     return seed;
   }
 
-  @Override public long timeUs() { return attempt.txn().keyspace().scriptClock().advance(services().clock().wallUs()); }
+  @Override
+  public long timeUs() {
+    return attempt.txn().keyspace().scriptClock().advance(services().clock().wallUs());
+  }
 
-@Override
+  @Override
   public long checkTime() {
     return attempt.limits().checkTime();
   }

@@ -35,9 +35,9 @@ public interface ScriptContext {
   long randomSeed();
 
   /// The time for TIME: no earlier script on the declared keys has seen a later one (ADR 0107).
-long timeUs();
+  long timeUs();
 
-/// Enforces the time limit, and returns the monotonic time.
+  /// Enforces the time limit, and returns the monotonic time.
   long checkTime();
 
   /// Whether the script was killed in a way that its [RunningScript] does not show.

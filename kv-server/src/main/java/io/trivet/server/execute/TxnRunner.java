@@ -30,7 +30,8 @@ public final class TxnRunner {
     this.services = services;
     this.txn = txn;
     this.account = txn.heap().chargeTo(services.requestBudget());
-    this.metered = txn.heap()::holdMetered; txn.readTimeAfterWaits(services.clock());
+    this.metered = txn.heap()::holdMetered;
+    txn.readTimeAfterWaits(services.clock());
   }
 
   /// What its transactions are charged to.

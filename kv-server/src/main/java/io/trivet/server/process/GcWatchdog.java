@@ -1,12 +1,12 @@
 package io.trivet.server.process;
 
-import java.util.concurrent.CountDownLatch;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -42,7 +42,11 @@ public final class GcWatchdog {
     GcWatchdog watchdog = new GcWatchdog(TimeUnit.NANOSECONDS.toMillis(monotonicNs.getAsLong()));
     List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
     try {
-      while (!stopped.await(PERIOD_MS, TimeUnit.MILLISECONDS)) { if (watchdog.sample(collectors, monotonicNs.getAsLong())) { FatalError.haltForFullHeap(); } }
+      while (!stopped.await(PERIOD_MS, TimeUnit.MILLISECONDS)) {
+        if (watchdog.sample(collectors, monotonicNs.getAsLong())) {
+          FatalError.haltForFullHeap();
+        }
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

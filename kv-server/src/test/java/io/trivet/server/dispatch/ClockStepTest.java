@@ -39,17 +39,19 @@ final class ClockStepTest {
     assertThat(client.ask("SET", "lock", "you", "NX", "PX", "3000")).isEqualTo("+OK\r\n");
   }
 
-  @Test void scriptsSeeTimeStandStillAfterASmallStepBackButFollowALargeOne() {
- String[] time = {"EVAL", "return redis.call('TIME')", "0"};
- String before = client.ask(time);
+  @Test
+  void scriptsSeeTimeStandStillAfterASmallStepBackButFollowALargeOne() {
+    String[] time = {"EVAL", "return redis.call('TIME')", "0"};
+    String before = client.ask(time);
 
- step(-5_000);
- assertThat(client.ask(time)).isEqualTo(before);
+    step(-5_000);
+    assertThat(client.ask(time)).isEqualTo(before);
 
- step(-HOUR_MS);
- assertThat(client.ask(time)).isEqualTo(client.ask("TIME")); }
+    step(-HOUR_MS);
+    assertThat(client.ask(time)).isEqualTo(client.ask("TIME"));
+  }
 
-@Test
+  @Test
   void aPauseEndsInTime() {
     client.ask("CLIENT", "PAUSE", "1000", "WRITE");
     step(-HOUR_MS);

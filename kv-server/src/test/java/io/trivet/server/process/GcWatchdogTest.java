@@ -1,11 +1,11 @@
 package io.trivet.server.process;
 
-import java.util.concurrent.CountDownLatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.time.SystemClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,7 +83,9 @@ final class GcWatchdogTest {
 
     public static void main(String[] arguments) {
       FatalError.catchUncaught();
-      Thread.ofPlatform().daemon().start(() -> GcWatchdog.run(new SystemClock()::monotonicNs, new CountDownLatch(1)));
+      Thread.ofPlatform()
+          .daemon()
+          .start(() -> GcWatchdog.run(new SystemClock()::monotonicNs, new CountDownLatch(1)));
       Runtime jvm = Runtime.getRuntime();
       byte[][] kept = new byte[(int) (jvm.maxMemory() / 256)][];
       System.gc();

@@ -77,7 +77,8 @@ public final class Keyspace {
   private volatile boolean allowsFormat4;
   private volatile @Nullable Disk temporaryFiles;
   private volatile Idempotency idempotencyDefaults = Idempotency.DEFAULT;
-  private final ScriptClock scriptClock = new ScriptClock(); private volatile long spareHeapBytes = Runtime.getRuntime().maxMemory() / 4;
+  private final ScriptClock scriptClock = new ScriptClock();
+  private volatile long spareHeapBytes = Runtime.getRuntime().maxMemory() / 4;
   private volatile ColdKeys coldKeys = (space, slot, fromOrder, toOrder, visitor) -> {};
 
   /// Tells whether memory has room for so many bytes more.
@@ -304,9 +305,11 @@ public final class Keyspace {
     return coldKeys;
   }
 
-  public ScriptClock scriptClock() { return scriptClock; }
+  public ScriptClock scriptClock() {
+    return scriptClock;
+  }
 
-public DroppedSlots droppedSlots() {
+  public DroppedSlots droppedSlots() {
     return droppedSlots;
   }
 

@@ -30,7 +30,9 @@ public final class ScriptClock {
   public void replayed(long frameMs) {
     long endUs = (frameMs + 1) * US_PER_MS - 1;
     long known = replayedUs.get();
-    if (later(known, endUs) != known) { replayedUs.accumulateAndGet(endUs, ScriptClock::later); }
+    if (later(known, endUs) != known) {
+      replayedUs.accumulateAndGet(endUs, ScriptClock::later);
+    }
   }
 
   private static long later(long knownUs, long clockUs) {

@@ -44,7 +44,8 @@ public final class RequestMeter {
     listener = null;
   }
 
-  /// A reply, or a value that a script converts, has reached this size.
+  /// A reply, a result that will be stored, or a value that a script converts, has reached this
+  /// size.
   public static void reply(long bytes) {
     if (bytes > RequestBudget.SMALL_BYTES) {
       RequestMeter meter = current();

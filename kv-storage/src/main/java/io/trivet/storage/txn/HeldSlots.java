@@ -20,7 +20,8 @@ final class HeldSlots {
 
   private boolean all;
   private boolean isImpatient;
-  private boolean isLasting; private Runnable afterWait = () -> {};
+  private boolean isLasting;
+  private Runnable afterWait = () -> {};
 
   HeldSlots(SlotLocks locks) {
     this.locks = locks;
@@ -32,9 +33,11 @@ final class HeldSlots {
   }
 
   /// Runs an action whenever it may have waited for a slot.
-void afterWait(Runnable action) { afterWait = action; }
+  void afterWait(Runnable action) {
+    afterWait = action;
+  }
 
-/// Until [#unlock] this is the lasting transaction; it holds nothing yet.
+  /// Until [#unlock] this is the lasting transaction; it holds nothing yet.
   void lasting() {
     locks.lastingThread(Thread.currentThread());
     isLasting = true;
@@ -125,7 +128,14 @@ void afterWait(Runnable action) { afterWait = action; }
   /// Returns false if another transaction, the lasting one, has the slot.
   private boolean take(int slot) {
     if (isLasting) {
-      locks.lockLasting(slot); } else if (locks.tryLock(slot)) { return true; } else if (!locks.lockUnlessLasting(slot)) { return false; } afterWait.run(); return true;
+      locks.lockLasting(slot);
+    } else if (locks.tryLock(slot)) {
+      return true;
+    } else if (!locks.lockUnlessLasting(slot)) {
+      return false;
+    }
+    afterWait.run();
+    return true;
   }
 
   /// Waits, holding nothing, until the lasting transaction has let a slot go.
@@ -134,7 +144,8 @@ void afterWait(Runnable action) { afterWait = action; }
       throw new SlotTakenException();
     }
     locks.lock(slot);
-    locks.unlock(slot); afterWait.run();
+    locks.unlock(slot);
+    afterWait.run();
   }
 
   boolean holds(int slot) {

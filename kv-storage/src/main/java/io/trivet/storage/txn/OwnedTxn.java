@@ -1,6 +1,5 @@
 package io.trivet.storage.txn;
 
-import io.trivet.storage.time.Clock;
 import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.event.ChangeListener;
 import io.trivet.storage.event.KeyReader;
@@ -13,6 +12,7 @@ import io.trivet.storage.log.LogAppender;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.table.SlotLocks;
+import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StateDigest;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: one, the owner's. The object is reused from transaction to transaction.
 public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
-  private long replayedSequence; private boolean keepsTime;
+  private long replayedSequence;
+  private boolean keepsTime;
 
   /// A transaction object for one thread.
   ///
@@ -51,7 +52,8 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
   /// since 1970: deadlines are judged by it, and it goes into the frame.
   public void begin(int databaseNumber, long clockMs) {
     useDatabase(databaseNumber);
-    nowMs = clockMs; keepsTime = false;
+    nowMs = clockMs;
+    keepsTime = false;
     observedSequence = INITIAL_STATE;
     touchesAccessClock = true;
     isReadOnly = false;
@@ -70,7 +72,10 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
     begin(0, accessedAtMs);
     isReplay = true;
     replayedSequence = sequence;
-    touchesAccessClock = accessedAtMs != 0; if (accessedAtMs != 0) { keyspace().scriptClock().replayed(accessedAtMs); }
+    touchesAccessClock = accessedAtMs != 0;
+    if (accessedAtMs != 0) {
+      keyspace().scriptClock().replayed(accessedAtMs);
+    }
   }
 
   /// Changes nothing from now until the commit: on a standby, and for reads that must leave no
@@ -96,9 +101,10 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
   }
 
   /// Until the next [#begin], this reservation is not in its way, and the time stays that of its
-/// holder.
+  /// holder.
   public void actFor(Reservation holder) {
-    reserved.actFor(holder); keepsTime = true;
+    reserved.actFor(holder);
+    keepsTime = true;
   }
 
   @Override
@@ -141,10 +147,16 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
   // Lock
 
   /// From now on, a transaction that waits for a slot before it has used any key reads the time
-/// again. Otherwise a key could expire as it is set.
-public void readTimeAfterWaits(Clock clock) { held.afterWait(() -> { if (!keepsTime && entries.size() == 0) { nowMs = clock.wallMs(); } }); }
+  /// again. Otherwise a key could expire as it is set.
+  public void readTimeAfterWaits(Clock clock) {
+    held.afterWait(() -> {
+      if (!keepsTime && entries.size() == 0) {
+        nowMs = clock.wallMs();
+      }
+    });
+  }
 
-/// For event loops: locking throws [SlotTakenException] instead of waiting for a [#lasting] one.
+  /// For event loops: locking throws [SlotTakenException] instead of waiting for a [#lasting] one.
   public void impatient() {
     held.impatient();
   }
@@ -237,7 +249,10 @@ public void readTimeAfterWaits(Clock clock) { held.afterWait(() -> { if (!keepsT
 
   private long append() {
     changes.finish(entries);
-    long appended = frame.append(keyspace().epoch(), frame.hasEffects() ? keyspace().scriptClock().frameMs(nowMs) : nowMs);
+    long appended =
+        frame.append(
+            keyspace().epoch(),
+            frame.hasEffects() ? keyspace().scriptClock().frameMs(nowMs) : nowMs);
     long sequence = isReplay ? replayedSequence : appended;
     ChangeListener listener = keyspace().changeListener();
     if (listener != null) {

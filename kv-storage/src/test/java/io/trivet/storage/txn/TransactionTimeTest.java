@@ -1,11 +1,12 @@
 package io.trivet.storage.txn;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.ScriptClock;
 import io.trivet.storage.time.SettableClock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,18 +21,31 @@ final class TransactionTimeTest {
   private final OwnedTxn second = OwnedTxn.unlogged(keyspace);
 
   @AfterEach
-  void close() { first.close(); second.close(); keyspace.free(); }
+  void close() {
+    first.close();
+    second.close();
+    keyspace.free();
+  }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void timeIsReadAgainAfterAWaitForASlot(boolean isHolderLasting) throws InterruptedException {
     SettableClock clock = new SettableClock(START_MS);
-    if (isHolderLasting) { first.lasting(); }
+    if (isHolderLasting) {
+      first.lasting();
+    }
     first.lock(7);
     second.readTimeAfterWaits(clock);
     second.begin(0, START_MS);
-    Thread waiter = Thread.ofPlatform().start(() -> { second.lockAll(); second.unlock(); });
-    while (waiter.getState() != Thread.State.TIMED_WAITING) { Thread.onSpinWait(); }
+    Thread waiter =
+        Thread.ofPlatform()
+            .start(() -> {
+              second.lockAll();
+              second.unlock();
+            });
+    while (waiter.getState() != Thread.State.TIMED_WAITING) {
+      Thread.onSpinWait();
+    }
 
     clock.advanceMs(4_000);
     first.unlock();
@@ -47,6 +61,7 @@ final class TransactionTimeTest {
 
     first.beginReplay(1, primary.frameMs(START_MS));
 
-    assertThat(keyspace.scriptClock().advance((START_MS - 5_000) * 1_000)).isBetween(seenUs, seenUs + 1_000);
+    assertThat(keyspace.scriptClock().advance((START_MS - 5_000) * 1_000))
+        .isBetween(seenUs, seenUs + 1_000);
   }
 }

@@ -3,6 +3,8 @@ package io.trivet.server.command.stream;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.memory.RequestBudget;
+import io.trivet.storage.memory.RequestMeter;
 import io.trivet.storage.txn.StreamView;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ConsumerGroup;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// The entries of one reply. As a reply they take many times the heap that they take in their
 /// blocks, so a request for more than the heap can spare is refused, before anything is changed.
 final class EntryReplies {
-  private static final long SPARE_BYTES = Runtime.getRuntime().maxMemory() / 4;
+  private static final long SPARE_BYTES = RequestBudget.NODE_BYTES / 2;
 
   /// The heap that an entry, and each of its words, takes in a reply without its bytes, about.
   private static final int ENTRY_BYTES = 224;
@@ -66,6 +68,7 @@ final class EntryReplies {
     if (bytes > SPARE_BYTES) {
       throw new CommandError(ErrorText.STREAM_TOO_MANY);
     }
+    RequestMeter.reply(bytes);
   }
 
   static Reply of(List<StreamEntry> entries) {

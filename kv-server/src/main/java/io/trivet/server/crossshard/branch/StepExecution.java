@@ -208,7 +208,9 @@ final class StepExecution implements BranchTask.Work {
             commands.scope(List.of(run)),
             () -> commands.withoutTouch().execute(txn, scratch, List.of(run)));
       }
-      case Operation.AdvanceClock(long timeUs) -> List.of(Item.of(Reply.integer(txn.keyspace().scriptClock().advance(timeUs)))); case Operation.Savepoint _ -> {
+      case Operation.AdvanceClock(long timeUs) ->
+          List.of(Item.of(Reply.integer(txn.keyspace().scriptClock().advance(timeUs))));
+      case Operation.Savepoint _ -> {
         savepoint = draft.savepoint();
         yield List.of(Item.NONE);
       }

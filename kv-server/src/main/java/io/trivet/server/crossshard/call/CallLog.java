@@ -114,9 +114,11 @@ final class CallLog {
   }
 
   /// The heap that the logged commands and replies take.
-long bytes() { return bytes; }
+  long bytes() {
+    return bytes;
+  }
 
-/// Whether the script has been given any predicted reply; from any thread.
+  /// Whether the script has been given any predicted reply; from any thread.
   boolean hasPredicted() {
     return hasPredicted;
   }

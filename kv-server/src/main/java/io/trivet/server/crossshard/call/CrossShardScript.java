@@ -47,7 +47,7 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   /// A script that logs more than this makes its present pass the last.
   private static final int MOST_UNTOLD = 20_000;
 
-private static final int UNTOLD_BYTES = 256;
+  private static final int UNTOLD_BYTES = 256;
 
   private final CrossShardScripts owner;
   private final Session session;
@@ -67,10 +67,11 @@ private static final int UNTOLD_BYTES = 256;
   private Set<Bytes> named = Set.of();
 
   private boolean hasRound;
-  private long meteredBytes; private long untoldBytes;
+  private long meteredBytes;
+  private long untoldBytes;
 
   /// The same in all passes; null until the script asks.
-private @Nullable Long timeUs;
+  private @Nullable Long timeUs;
 
   /// A function never gets predicted replies, because it could keep one in a local variable of its
   /// library.
@@ -154,7 +155,8 @@ private @Nullable Long timeUs;
     killSwitch.arm(found);
     while (true) {
       select(call.databaseIndex());
-      untold.clear(); untoldBytes = 0;
+      untold.clear();
+      untoldBytes = 0;
       log.beginPass();
       try {
         return pass(new RunningScript(found, call.request(), 0), arguments);
@@ -180,19 +182,29 @@ private @Nullable Long timeUs;
   }
 
   private List<Reply> execute(List<Command> commands, boolean isLast) {
- boolean allowsOom = Objects.requireNonNull(script).has(ScriptFlag.ALLOW_OOM);
- return round(() -> batches.execute(commands, allowsOom, isLast)); }
+    boolean allowsOom = Objects.requireNonNull(script).has(ScriptFlag.ALLOW_OOM);
+    return round(() -> batches.execute(commands, allowsOom, isLast));
+  }
 
-@Override public long timeUs() { if (timeUs == null) { timeUs = round(() -> batches.readTime(keys, services().clock()::wallUs)); } return timeUs; }
+  @Override
+  public long timeUs() {
+    if (timeUs == null) {
+      timeUs = round(() -> batches.readTime(keys, services().clock()::wallUs));
+    }
+    return timeUs;
+  }
 
-/// The first round may queue behind other transactions. SCRIPT KILL is meant for those.
-private <R> R round(Supplier<R> round) {
- if (hasRound) { return round.get(); }
- killSwitch.disarm();
- R result = round.get();
- hasRound = true;
- killSwitch.arm(Objects.requireNonNull(script));
- return result; }
+  /// The first round may queue behind other transactions. SCRIPT KILL is meant for those.
+  private <R> R round(Supplier<R> round) {
+    if (hasRound) {
+      return round.get();
+    }
+    killSwitch.disarm();
+    R result = round.get();
+    hasRound = true;
+    killSwitch.arm(Objects.requireNonNull(script));
+    return result;
+  }
 
   /// Whether a predicted reply may have influenced the commands; from any thread.
   boolean hasPredicted() {
@@ -221,7 +233,9 @@ private <R> R round(Supplier<R> round) {
       reply = log.callOnce(command, () -> executeHere(command, caller));
     }
     long durationNs = services().clock().monotonicNs() - startedNs;
-    untoldBytes += request.wordBytes(); charge(meteredBytes); boolean isFailed = reply instanceof Reply.Failure;
+    untoldBytes += request.wordBytes();
+    charge(meteredBytes);
+    boolean isFailed = reply instanceof Reply.Failure;
     int database = session.databaseIndex();
     tell(
         () -> services().observer().called(spec, session, request, database, durationNs, isFailed));
@@ -235,12 +249,13 @@ private <R> R round(Supplier<R> round) {
   }
 
   private Reply executeHere(Command command, CallingScript caller) {
-    if (command.spec().name().equals("time")) { var _ = timeUs(); // it waits for the shards, so not under the lock of the session
- }
+    if (command.spec().name().equals("time")) {
+      var _ = timeUs(); // it waits for the shards, so not under the lock of the session
+    }
     Reply reply =
-        whileWanted(
-            () -> SplitQueue.executeWithoutData(command.spec(), command.request(), session, caller));
-    
+        whileWanted(() ->
+            SplitQueue.executeWithoutData(command.spec(), command.request(), session, caller));
+
     return reply;
   }
 
@@ -284,7 +299,8 @@ private <R> R round(Supplier<R> round) {
 
   @Override
   public void tell(Runnable telling) {
-    untold.add(telling); untoldBytes += UNTOLD_BYTES;
+    untold.add(telling);
+    untoldBytes += UNTOLD_BYTES;
     if (!log.isPredicting() && hasRound) {
       tellAll();
     }
@@ -292,7 +308,8 @@ private <R> R round(Supplier<R> round) {
 
   private void tellAll() {
     untold.forEach(Runnable::run);
-    untold.clear(); untoldBytes = 0;
+    untold.clear();
+    untoldBytes = 0;
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.trivet.server.crossshard.call;
 
-import io.trivet.storage.value.Bytes;
-import java.util.function.LongSupplier;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.crossshard.strategy.ScriptRounds;
@@ -10,12 +8,14 @@ import io.trivet.server.execute.RollbackException;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /// Hands a script's commands to the shard's thread, and blocks until their replies arrive.
@@ -82,11 +82,18 @@ final class ScriptBatches {
   }
 
   /// See [ScriptRounds#readTime]; throws like [#execute].
-long readTime(List<Bytes> keys, LongSupplier wallUs) {
- Result result = await(end -> rounds.readTime(keys, wallUs, replies -> end.complete(new Result(replies, Reply.NONE)), error -> end.complete(new Result(List.of(), error))));
- return ((Reply.Int64) result.replies.getFirst()).value(); }
+  long readTime(List<Bytes> keys, LongSupplier wallUs) {
+    Result result =
+        await(end ->
+            rounds.readTime(
+                keys,
+                wallUs,
+                replies -> end.complete(new Result(replies, Reply.NONE)),
+                error -> end.complete(new Result(List.of(), error))));
+    return ((Reply.Int64) result.replies.getFirst()).value();
+  }
 
-private Result await(Consumer<CompletableFuture<Result>> start) {
+  private Result await(Consumer<CompletableFuture<Result>> start) {
     CompletableFuture<Result> end = new CompletableFuture<>();
     awaited = end;
     requireWanted();

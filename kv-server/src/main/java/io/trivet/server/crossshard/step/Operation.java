@@ -41,8 +41,8 @@ public sealed interface Operation {
   /// @param changes from [StepResult#changes]; those of other shards' keys are ignored
   record Adopt(Bytes changes) implements Operation {}
 
-/// Advances the shard's `ScriptClock`, whose time is the reply. From peer version 4 on.
-record AdvanceClock(long timeUs) implements Operation {}
+  /// Advances the shard's `ScriptClock`, whose time is the reply. From peer version 4 on.
+  record AdvanceClock(long timeUs) implements Operation {}
 
   /// A part of a command that runs in chunks, from peer version 4 on.
   record Chunked(ChunkOperation operation) implements Operation {}

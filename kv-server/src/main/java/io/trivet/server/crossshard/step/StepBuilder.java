@@ -82,9 +82,11 @@ public final class StepBuilder {
   }
 
   /// Adds an [Operation.AdvanceClock].
-public int advanceClock(long timeUs) { return add(new Operation.AdvanceClock(timeUs)); }
+  public int advanceClock(long timeUs) {
+    return add(new Operation.AdvanceClock(timeUs));
+  }
 
-private int add(Operation operation) {
+  private int add(Operation operation) {
     operations.add(operation);
     return operations.size() - 1;
   }

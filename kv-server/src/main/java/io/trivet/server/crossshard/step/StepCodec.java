@@ -43,7 +43,8 @@ public final class StepCodec {
   private static final int EXPORT = 5;
   private static final int RUN_BORROWING = 6;
   private static final int ADOPT = 7;
-  private static final int DRY_RUN = 8; private static final int ADVANCE_CLOCK = 9;
+  private static final int DRY_RUN = 8;
+  private static final int ADVANCE_CLOCK = 9;
   private static final int DESCRIBE = 16;
   private static final int READ = 17;
   private static final int PROBE = 18;
@@ -70,7 +71,8 @@ public final class StepCodec {
     switch (operation) {
       case Operation.Run run -> write(out.u8(RUN), run);
       case Operation.DryRun(Operation.Run run) -> write(out.u8(DRY_RUN), run);
-      case Operation.AdvanceClock(long timeUs) -> out.u8(ADVANCE_CLOCK).u64(timeUs); case Operation.Savepoint _ -> out.u8(SAVEPOINT);
+      case Operation.AdvanceClock(long timeUs) -> out.u8(ADVANCE_CLOCK).u64(timeUs);
+      case Operation.Savepoint _ -> out.u8(SAVEPOINT);
       case Operation.RollBack _ -> out.u8(ROLL_BACK);
       case Operation.Inspect(int database, Bytes key) -> out.u8(INSPECT).u32(database).bytes(key);
       case Operation.Export(int database, Bytes key, boolean withContent) ->
@@ -124,7 +126,8 @@ public final class StepCodec {
     return switch (type) {
       case RUN -> run(in);
       case DRY_RUN -> new Operation.DryRun(run(in));
-      case ADVANCE_CLOCK -> new Operation.AdvanceClock(in.i64()); case SAVEPOINT -> new Operation.Savepoint();
+      case ADVANCE_CLOCK -> new Operation.AdvanceClock(in.i64());
+      case SAVEPOINT -> new Operation.Savepoint();
       case ROLL_BACK -> new Operation.RollBack();
       case INSPECT -> new Operation.Inspect(in.u32(), in.bytes());
       case EXPORT -> new Operation.Export(in.u32(), in.bytes(), in.flag());

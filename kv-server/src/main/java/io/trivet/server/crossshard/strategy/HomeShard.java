@@ -16,5 +16,8 @@ public record HomeShard(
     LongSupplier wallMs,
     RandomGenerator random,
     Supplier<@Nullable ChunkLimits> chunkLimits) {
-/// Whether all shards know the operations of that version, which has brought chunks too.
-boolean hasPeerVersion4() { return chunkLimits.get() != null; } }
+  /// Whether all shards know the operations of that version, which has brought chunks too.
+  boolean hasPeerVersion4() {
+    return chunkLimits.get() != null;
+  }
+}

@@ -1,7 +1,5 @@
 package io.trivet.server.crossshard.strategy;
 
-import io.trivet.storage.value.Bytes;
-import java.util.function.LongSupplier;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.crossshard.protocol.AttemptId;
@@ -10,8 +8,10 @@ import io.trivet.server.crossshard.protocol.Execution;
 import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// What one script can ask of its attempt (ADR 0098). No callback runs once the attempt is
 /// abandoned.
@@ -80,13 +80,15 @@ public final class ScriptRounds {
   }
 
   /// Reserves the declared keys, and agrees with their shards on the script's time.
-///
-/// @param done gets one integer: microseconds since 1970
-public void readTime(List<Bytes> keys, LongSupplier wallUs, Consumer<List<Reply>> done, Consumer<Reply> failed) {
- CommandRounds rounds = rounds(false);
- rounds.run(List.of(new ScriptTime(rounds.planner(), keys, wallUs).plan()), false, done, failed); }
+  ///
+  /// @param done gets one integer: microseconds since 1970
+  public void readTime(
+      List<Bytes> keys, LongSupplier wallUs, Consumer<List<Reply>> done, Consumer<Reply> failed) {
+    CommandRounds rounds = rounds(false);
+    rounds.run(List.of(new ScriptTime(rounds.planner(), keys, wallUs).plan()), false, done, failed);
+  }
 
-/// The attempt in which the script runs.
+  /// The attempt in which the script runs.
   public AttemptId attempt() {
     return execution.id();
   }

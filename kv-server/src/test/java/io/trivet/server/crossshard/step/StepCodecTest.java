@@ -92,10 +92,15 @@ final class StepCodecTest {
     assertThat(lines).isEqualTo(Files.readAllLines(GOLDEN));
   }
 
-  @Test void theClockOperationKeepsItsBytes() { StepBuilder step = new StepBuilder(Caller.PLAIN); step.advanceClock(258);
- assertThat(HexFormat.of().formatHex(step.build().commands().array())).isEqualTo("000000" + "00000001" + "09" + "0000000000000102"); }
+  @Test
+  void theClockOperationKeepsItsBytes() {
+    StepBuilder step = new StepBuilder(Caller.PLAIN);
+    step.advanceClock(258);
+    assertThat(HexFormat.of().formatHex(step.build().commands().array()))
+        .isEqualTo("000000" + "00000001" + "09" + "0000000000000102");
+  }
 
-@Test
+  @Test
   void readsBackWhatWasWritten() throws MalformedTransactionException {
     assertThat(StepCodec.encode(StepCodec.decode(step().commands()))).isEqualTo(step().commands());
     assertThat(StepCodec.encode(StepCodec.decode(chunkedStep()))).isEqualTo(chunkedStep());

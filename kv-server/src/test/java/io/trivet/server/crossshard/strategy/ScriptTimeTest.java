@@ -1,16 +1,17 @@
 package io.trivet.server.crossshard.strategy;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.server.command.Call;
+import io.trivet.server.crossshard.protocol.TransactionMessage;
+import io.trivet.server.receipt.Receipt;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import io.trivet.server.crossshard.protocol.TransactionMessage;
-import io.trivet.server.resp.Request;
-import io.trivet.server.reply.Reply;
-import io.trivet.server.command.Call;
-import io.trivet.server.receipt.Receipt;
-import java.util.ArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /// Scripts on one key never see TIME run backwards, whatever the clocks of their homes show.
 final class ScriptTimeTest {
@@ -18,17 +19,25 @@ final class ScriptTimeTest {
   private final List<Long> seenMs = new ArrayList<>();
   private final long startMs = cluster.clock.wallMs();
 
-  ScriptTimeTest() { cluster.useChunks(1 << 20); // peer version 4
-}
+  ScriptTimeTest() {
+    cluster.useChunks(1 << 20); // peer version 4
+  }
 
-@AfterEach
-  void close() { cluster.close(); }
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
 
   /// Starts a script that only reads TIME, at a home whose clock is so far ahead.
   private void readTime(int home, long aheadMs, String first, String second) {
     ShardFixture shard = cluster.shard(home);
-    var _ = shard.requests.start(cluster.single(0, Request.of("EVAL", "", "2", first, second)),
-        new TimeScript(aheadMs), shard.results.lease(), Receipt.NONE, _ -> {});
+    var _ =
+        shard.requests.start(
+            cluster.single(0, Request.of("EVAL", "", "2", first, second)),
+            new TimeScript(aheadMs),
+            shard.results.lease(),
+            Receipt.NONE,
+            _ -> {});
     cluster.settle();
   }
 
@@ -57,19 +66,37 @@ final class ScriptTimeTest {
   private final class TimeScript implements HomeScripts {
     private final long aheadMs;
 
-    TimeScript(long aheadMs) { this.aheadMs = aheadMs; }
-
-    @Override public void beginAttempt(Runnable ready) { ready.run(); }
-
-    @Override public void start(ScriptRounds rounds, Call call, Consumer<Reply> done, Consumer<Reply> failed) {
-      rounds.readTime(call.request().words(3, 5), () -> (cluster.clock.wallMs() + aheadMs) * 1_000,
-        time -> { seenMs.add(((Reply.Int64) time.getFirst()).value() / 1_000 - startMs); done.accept(Reply.OK); }, failed);
+    TimeScript(long aheadMs) {
+      this.aheadMs = aheadMs;
     }
 
-    @Override public boolean stopPredicting() { return false; }
+    @Override
+    public void beginAttempt(Runnable ready) {
+      ready.run();
+    }
 
-    @Override public void discard() {}
+    @Override
+    public void start(
+        ScriptRounds rounds, Call call, Consumer<Reply> done, Consumer<Reply> failed) {
+      rounds.readTime(
+          call.request().words(3, 5),
+          () -> (cluster.clock.wallMs() + aheadMs) * 1_000,
+          time -> {
+            seenMs.add(((Reply.Int64) time.getFirst()).value() / 1_000 - startMs);
+            done.accept(Reply.OK);
+          },
+          failed);
+    }
 
-    @Override public void end(boolean isCompleted) {}
+    @Override
+    public boolean stopPredicting() {
+      return false;
+    }
+
+    @Override
+    public void discard() {}
+
+    @Override
+    public void end(boolean isCompleted) {}
   }
 }
