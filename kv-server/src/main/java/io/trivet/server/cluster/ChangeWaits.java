@@ -31,9 +31,9 @@ public final class ChangeWaits {
     }
   }
 
-  /// Resumes all who wait.
+  /// Resumes all who wait now. One that waits again meanwhile must not keep this call running.
   public void changed() {
-    waiters.keySet().forEach(this::end);
+    waiters.headMap(lastNumber.get(), true).keySet().forEach(this::end);
   }
 
   private void end(long number) {
