@@ -78,8 +78,8 @@ final class CopiesTest {
           primary.machine().pause(600 * MS);
           scene.simulation.pass(500 * MS);
 
-          assertThat(primary.service().isPaused()).isTrue();
-          scene.await("the end of the hold", () -> !primary.service().isPaused());
+          assertThat(primary.isPaused()).isTrue();
+          scene.await("the end of the hold", () -> !primary.isPaused());
         });
   }
 
@@ -99,7 +99,7 @@ final class CopiesTest {
           scene.await("the end of the attempt", () -> !step.reasons.isEmpty());
 
           assertThat(step.taken).isPositive();
-          assertThat(primary.service().isPaused()).isFalse();
+          assertThat(primary.isPaused()).isFalse();
         });
   }
 
@@ -209,14 +209,14 @@ final class CopiesTest {
 
     @Override
     public boolean isReady(long endSequence) {
-      assertThat(scene.primary().service().isPaused()).as("held until the last look").isTrue();
+      assertThat(scene.primary().isPaused()).as("held until the last look").isTrue();
       return isReady;
     }
 
     @Override
     public void take(long endSequence, Consumer<HandOver> done) {
       taken++;
-      assertThat(scene.primary().service().holdsAnswers()).isFalse();
+      assertThat(scene.primary().holdsAnswers()).isFalse();
       for (SimCopy copy : scene.group.copies()) {
         GroupLog log = Objects.requireNonNull(copy.server()).storage().log();
         assertThat(log.durableSequence()).isGreaterThanOrEqualTo(endSequence);

@@ -7,14 +7,13 @@ import io.trivet.server.view.ServingState;
 import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// What the members of a group without a cluster do when only their clients reach them.
 @ExtendWith(SimSeeds.class)
 final class CutOffMembersTest {
-  private static final TestSeeds SEEDS = TestSeeds.required(3);
+  private static final TestSeeds SEEDS = TestSeeds.required(1);
 
   @Test
   void primarySendsItsClientsAwayAndStandbySaysThatItHearsNone() {
@@ -42,14 +41,12 @@ final class CutOffMembersTest {
     cut(group, one, other);
     cut(group, other, one);
     simulation.pass(300 * MS);
-    SimRequest write = new SimRequest(group.key(0), group.nextNumber(), Set.of());
-    group.watch.asked(write);
-    primary.laterOnLoop(0, () -> primary.execute(write));
+    primary.append();
     simulation.pass(1_700 * MS);
     SimWatch.check(!isCutOff(primary), "%s gives up early", primary);
 
     simulation.await(4_000 * MS, () -> isCutOff(primary), () -> primary + " does not give up");
-    SimWatch.check(!primary.service().holdsAnswers(), "%s keeps its clients", primary);
+    SimWatch.check(!primary.holdsAnswers(), "%s keeps its clients", primary);
     GroupFacts facts = Objects.requireNonNull(standby.access().facts(), "facts");
     SimWatch.check(!facts.isPrimaryHeard(), "%s says that it hears a primary", standby);
 

@@ -13,7 +13,6 @@ import io.trivet.server.failover.Drain.Outcome;
 import io.trivet.server.view.ServingState;
 import io.trivet.testing.TestSeeds;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -67,8 +66,8 @@ final class DrainTest {
           scene.simulation.pass(1_000 * MS);
           assertThat(scene.primary.access().serving())
               .isInstanceOf(ServingState.TooFewCopies.class);
-          assertThat(scene.primary.service().holdsAnswers()).isFalse();
-          assertThat(scene.primary.service().isPaused()).isFalse();
+          assertThat(scene.primary.holdsAnswers()).isFalse();
+          assertThat(scene.primary.isPaused()).isFalse();
         });
   }
 
@@ -172,9 +171,7 @@ final class DrainTest {
 
     private void write(SimServer server) {
       if (server.isServing()) {
-        SimRequest request = new SimRequest(group.key(0), group.nextNumber(), Set.of());
-        group.watch.asked(request);
-        server.laterOnLoop(0, () -> server.execute(request));
+        server.append();
       }
       server.later(3 * MS, () -> write(server));
     }

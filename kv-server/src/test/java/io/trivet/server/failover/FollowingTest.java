@@ -203,7 +203,7 @@ final class FollowingTest {
         new Member(self.id(), files.incarnation()),
         0,
         () -> false,
-        new ClientDoor(data, new RoleState(settings, new SettableClock()), new SimNode.Nobody()),
+        new ClientDoor(data, new RoleState(settings, new SettableClock()), new NoClients()),
         work -> ApplyThread.start(work, Thread::new),
         Runnable::run,
         () -> 0,

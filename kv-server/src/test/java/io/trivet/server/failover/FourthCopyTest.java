@@ -61,7 +61,7 @@ final class FourthCopyTest {
           moved.appliesFromNs = scene.group.world.nowNs() + 7_000 * MS;
           scene.simulation.pass(200 * MS); // a step that was due already
           for (int i = 0; i < 20; i++) {
-            primary.laterOnLoop(0, () -> primary.service().appendAsRead("x".repeat(4_000)));
+            primary.laterOnLoop(0, () -> primary.keyspace().appendAsRead("x".repeat(4_000)));
           }
           scene.simulation.pass(100 * MS);
           moved.machine.pause(1_200 * MS);
@@ -119,7 +119,7 @@ final class FourthCopyTest {
   }
 
   private static ShardMember member(SimCopy copy) {
-    return new ShardMember(copy.id, copy.group.settings(copy).self().peer(), true);
+    return new ShardMember(copy.id, copy.group.specOf(copy).self().peer(), true);
   }
 
   /// Proposes in the primary's name until the roster has changed.

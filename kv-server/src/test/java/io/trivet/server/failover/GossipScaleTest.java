@@ -109,7 +109,7 @@ final class GossipScaleTest {
 
   private void start(SimMachine machine, ClusterMap map, Map<NodeId, Served> served) {
     MapNode place = map.node(machine.id);
-    SimLoop loop = new SimLoop(new SimRun(machine, () -> {}, _ -> {}), machines.network, "talk");
+    SimLoop loop = new SimLoop(new SimRun(machine, () -> {}, _ -> {}), machines.network, 0);
     ClusterTable table = new ClusterTable(machine.id, machine);
     served.forEach(table::heard);
     table.adopt(map);
@@ -129,7 +129,13 @@ final class GossipScaleTest {
             machine));
     machines.network.assign(place.peer().port(), machine);
     machines.network.listen(
-        place.peer().port(), loop, talks.protocol().acceptor().andThen(this::count));
+        place.peer().port(),
+        loop,
+        channel -> {
+          var _ = loop.register(channel);
+          talks.protocol().acceptor().accept(channel);
+          count(channel);
+        });
   }
 
   /// Counts the decoded messages before the last handler takes them.

@@ -46,7 +46,7 @@ final class GroupViewTest {
           new SettableClock(1_000),
           Thread::new);
 
-  private final class Clients extends SimNode.Nobody {
+  private final class Clients extends NoClients {
     @Override
     public void primaryChanged(@Nullable GroupMember before, GroupMember now) {
       told.add((before == null ? "" : before.client() + " ") + now.client());

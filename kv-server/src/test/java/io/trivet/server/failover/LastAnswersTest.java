@@ -44,7 +44,7 @@ final class LastAnswersTest {
   }
 
   /// Their commands end, and their event loops come round, when the test says so.
-  private static final class Clients extends SimNode.Nobody {
+  private static final class Clients extends NoClients {
     private CompletableFuture<Object> commands = new CompletableFuture<>();
     private CompletableFuture<Object> round = new CompletableFuture<>();
 

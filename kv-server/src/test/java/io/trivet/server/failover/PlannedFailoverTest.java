@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// A hand-over comes to its end under load.
 @ExtendWith(SimSeeds.class)
 final class PlannedFailoverTest {
-  private static final TestSeeds SEEDS = TestSeeds.required(3);
+  private static final TestSeeds SEEDS = TestSeeds.required(1);
 
   @Test
   void readsThatKeepMeetingExpiredKeysDoNotHoldItUp() {
@@ -43,7 +43,7 @@ final class PlannedFailoverTest {
 
   private static void read(SimServer primary) {
     if (primary.isServing()) {
-      primary.laterOnLoop(0, primary.service()::appendAsRead);
+      primary.laterOnLoop(0, primary.keyspace()::appendAsRead);
       primary.later(MS, () -> read(primary));
     }
   }

@@ -1,7 +1,6 @@
 package io.trivet.server.failover;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.AbstractChannel;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
@@ -11,49 +10,104 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultChannelConfig;
 import io.netty.channel.EventLoop;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a connection of the [SimNetwork].
 public final class SimChannel extends AbstractChannel {
   private static final ChannelMetadata METADATA = new ChannelMetadata(false);
-  private static final SocketAddress SOMEWHERE = InetSocketAddress.createUnresolved("sim", 1);
+  private static final SocketAddress SOMEWHERE =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
   private static final int SLICE_MS = 10;
 
-  private final ChannelConfig config = new Config(this);
-  private SimNetwork.@Nullable End end;
+  private final Options config = new Options(this);
+  private final List<byte[]> unread = new ArrayList<>();
+  private @Nullable SimSocket end;
+  private @Nullable SimRun owner;
+  private boolean hasInputEnded;
+  private boolean isReadRequested;
+  private boolean isReadScheduled;
   private boolean isOpen = true;
   private int sliceBytes; // sent in the current slice of a limited connection
 
   /// For the bootstrap of a link, by reflection.
   public SimChannel() {
-    super(null);
-    config.setAllocator(new UnpooledByteBufAllocator(true, true));
+    super(null, SimChannelId.next());
   }
 
-  /// It is connected.
-  void connected(SimNetwork.End connected) {
-    end = connected;
+  /// It is connected, and belongs to that process.
+  void connected(SimSocket socket, SimRun process) {
+    end = socket;
+    owner = process;
+    process.channels.add(this);
   }
 
   /// Bytes came from the other end.
   void receive(byte[] bytes) {
     if (isOpen) {
-      ByteBuf buffer = config.getAllocator().directBuffer(bytes.length);
-      pipeline().fireChannelRead(buffer.writeBytes(bytes));
-      pipeline().fireChannelReadComplete();
+      unread.add(bytes);
+      readSoon();
     }
   }
 
   /// The other end is closed.
   void receiveEnd() {
-    if (isOpen) {
-      unsafe().close(unsafe().voidPromise());
+    hasInputEnded = true;
+    readSoon();
+  }
+
+  /// Closes the socket without telling the handlers.
+  void hangUp() {
+    if (end != null) {
+      end.close();
     }
+  }
+
+  <T> boolean hasOption(ChannelOption<T> option, T value) {
+    return value.equals(config.ofSocket.get(option));
+  }
+
+  private boolean mayRead() {
+    return isActive() && isRegistered() && isReadRequested && (hasInputEnded || !unread.isEmpty());
+  }
+
+  private void readSoon() {
+    if (mayRead() && !isReadScheduled) {
+      isReadScheduled = true;
+      eventLoop().execute(this::readNow);
+    }
+  }
+
+  private void readNow() {
+    isReadScheduled = false;
+    if (!mayRead() || !eventLoop().inEventLoop()) {
+      readSoon(); // it may have moved to another loop
+    } else if (unread.isEmpty()) {
+      unsafe().close(unsafe().voidPromise());
+    } else {
+      ByteBuf buffer = alloc().directBuffer(unread.stream().mapToInt(bytes -> bytes.length).sum());
+      unread.forEach(buffer::writeBytes);
+      unread.clear();
+      isReadRequested = false;
+      pipeline().fireChannelRead(buffer);
+      pipeline().fireChannelReadComplete();
+    }
+  }
+
+  @Override
+  protected void doRegister(ChannelPromise promise) {
+    config.setAllocator(((SimLoop) eventLoop()).run().allocator);
+    promise.setSuccess();
+    readSoon();
   }
 
   @Override
@@ -89,23 +143,26 @@ public final class SimChannel extends AbstractChannel {
   @Override
   protected void doClose() {
     isOpen = false;
-    SimNetwork.End connected = end;
-    if (connected != null) {
-      connected.close();
+    hangUp();
+    if (owner != null) {
+      owner.channels.remove(this);
     }
   }
 
   @Override
-  protected void doBeginRead() {}
+  protected void doBeginRead() {
+    isReadRequested = true;
+    readSoon();
+  }
 
   @Override
   protected void doWrite(ChannelOutboundBuffer out) throws ClosedChannelException {
-    SimNetwork.End connected = end;
+    SimSocket connected = end;
     if (connected == null) {
       throw new ClosedChannelException();
     }
     while (out.current() instanceof ByteBuf bytes) {
-      byte[] copy = new byte[takeBandwidth(bytes.readableBytes(), connected.machine())];
+      byte[] copy = new byte[takeBandwidth(bytes.readableBytes(), connected.bytesPerSecond())];
       if (copy.length == 0 && bytes.isReadable()) {
         return;
       }
@@ -120,11 +177,11 @@ public final class SimChannel extends AbstractChannel {
   }
 
   /// How many of the wanted bytes may be sent now. The next slice flushes the rest.
-  private int takeBandwidth(int wantedBytes, SimMachine sender) {
-    if (sender.sentBytesPerSecond == 0) {
+  private int takeBandwidth(int wantedBytes, int bytesPerSecond) {
+    if (bytesPerSecond == 0) {
       return wantedBytes;
     }
-    int limit = sender.sentBytesPerSecond / 1_000 * SLICE_MS;
+    int limit = bytesPerSecond / 1_000 * SLICE_MS;
     int bytes = Math.clamp(limit - sliceBytes, 0, wantedBytes);
     if (sliceBytes == 0 && bytes > 0) {
       var _ = eventLoop().schedule(this::nextSlice, SLICE_MS, TimeUnit.MILLISECONDS);
@@ -158,15 +215,20 @@ public final class SimChannel extends AbstractChannel {
     return METADATA;
   }
 
-  /// Knows of sockets' options, which change nothing here.
-  private static final class Config extends DefaultChannelConfig {
-    private Config(Channel channel) {
+  /// Accepts and remembers the options of a TCP socket.
+  static final class Options extends DefaultChannelConfig {
+    private final Map<ChannelOption<?>, Object> ofSocket = new HashMap<>();
+
+    Options(Channel channel) {
       super(channel);
     }
 
     @Override
     public <T> boolean setOption(ChannelOption<T> option, T value) {
-      return super.setOption(option, value) || option == ChannelOption.TCP_NODELAY;
+      if (!super.setOption(option, value)) {
+        ofSocket.put(option, value);
+      }
+      return true;
     }
   }
 

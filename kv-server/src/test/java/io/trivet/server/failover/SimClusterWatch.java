@@ -5,12 +5,17 @@ import static io.trivet.server.failover.SimWatch.check;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.cluster.Tenure;
+import io.trivet.server.history.ListAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.key.Slot;
+import io.trivet.storage.value.Bytes;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Sees what the nodes of a cluster say, to each other and to clients.
@@ -18,6 +23,11 @@ final class SimClusterWatch {
   private final SimulatedCluster cluster;
   private final Map<Tenure, SimCopy> announced = new HashMap<>();
   private final Map<SimNode, ClusterFacts> seen = new HashMap<>();
+
+  /// Each node port, with each port of which that node has heard that it takes clients. A MOVED can
+  /// wait behind earlier replies, so it may be older than what the node knows when it leaves.
+  private final Set<List<Integer>> named = new HashSet<>();
+
   private long redirections;
 
   SimClusterWatch(SimulatedCluster cluster) {
@@ -40,23 +50,41 @@ final class SimClusterWatch {
     return announced.containsValue(copy);
   }
 
-  /// A node sends a client on.
-  ///
-  /// @return the port to which it goes
-  int moved(SimNode node, int asked, SimRequest request, String why) {
+  /// A port sends the last reply to a request.
+  void answered(int port, SimRequest request) {
+    request.spansShards =
+        request.accesses.size() > 1
+            && request.accesses.stream()
+                    .filter(ListAccess.Append.class::isInstance)
+                    .map(append -> cluster.ownerOf(Bytes.utf8(append.key())))
+                    .distinct()
+                    .count()
+                > 1;
+    if (request.error.startsWith("MOVED ")) {
+      check(cluster.offsetOf(port) != 0, "the node port redirects: %s", request.error);
+      moved(port, request, request.error);
+    }
+  }
+
+  /// The port that a MOVED names.
+  static int portOf(String moved) {
+    return Integer.parseInt(moved.substring(moved.lastIndexOf(':') + 1));
+  }
+
+  private void moved(int asked, SimRequest request, String why) {
     redirections++;
     String[] words = why.split(" ");
-    int colon = words[2].lastIndexOf(':');
-    int port = Integer.parseInt(words[2].substring(colon + 1));
-    int slot = Slot.of(request.key.array());
+    int port = portOf(why);
+    int slot = Slot.of(request.firstKey().array());
     check(words[2].startsWith("127.0.0.1:"), "a client is sent to '%s'", why);
     check(port != asked, "port %d sends a client to itself: %s", asked, why);
     check(Integer.parseInt(words[1]) == slot, "slot %d is not that of '%s'", slot, why);
     check(cluster.isCopy(port, slot), "nobody has slot %d there: %s", slot, why);
-    ShardFacts shard = Objects.requireNonNull(node.facts().ofSlot(slot));
     check(
-        shard.takesClients(), "%s sends a client where nobody says that he serves: %s", node, why);
-    return port;
+        named.contains(List.of(asked - cluster.offsetOf(asked), port)),
+        "port %d sends a client where its node never heard of a primary: %s",
+        asked,
+        why);
   }
 
   /// Looks at what a node knows, if that is another thing than before.
@@ -77,6 +105,9 @@ final class SimClusterWatch {
     for (ShardFacts shard : facts.shards()) {
       ShardFacts last = before == null ? null : before.shard(shard.number());
       look(node, last, shard);
+      if (shard.takesClients()) {
+        named.add(List.of(SimulatedCluster.nodePort(node.machine), shard.address().port()));
+      }
     }
   }
 

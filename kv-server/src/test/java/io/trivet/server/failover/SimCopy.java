@@ -7,9 +7,10 @@ import io.trivet.raft.LogPosition;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.agent.SimWorld;
-import io.trivet.server.config.GroupSettings;
+import io.trivet.server.cluster.host.MemberSpec;
+import io.trivet.server.member.ClientPorts;
+import io.trivet.server.member.MemberPlan;
 import io.trivet.storage.checkpoint.CheckpointCopy;
-import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.disk.SimFault;
 import io.trivet.storage.log.EpochTable;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// A machine's copy of a group's data: its disks, its store, and the member that works on them, if
 /// one runs.
 final class SimCopy implements SimPart {
-  private static final Runnable NOTHING = () -> {};
+
   private static final long IMAGE_KEPT_NS = 2_000 * SimWorld.MS;
 
   final SimulatedGroup group;
@@ -38,6 +39,7 @@ final class SimCopy implements SimPart {
   final SimImages images;
   SimDisk log;
   SimDisk promises;
+  SimDisk directory;
   SimStore store;
 
   /// Until then nothing is applied: what is to be applied takes its time.
@@ -67,6 +69,9 @@ final class SimCopy implements SimPart {
   /// How often its data was set aside.
   int setAside;
 
+  /// See [SimulatedGroup#look].
+  long observedVersion = -1;
+
   private final SimWorld world;
   private long crashAtCall = -1;
   private long errorAtCall = -1;
@@ -77,7 +82,7 @@ final class SimCopy implements SimPart {
   private boolean isHosted;
   private @Nullable SimMember host;
   private @Nullable SimServer server;
-  private @Nullable SimRun voting; // while its data is closed
+  private @Nullable SimServer voting; // while its data is closed
   private @Nullable SimDisk forgotten;
 
   SimCopy(SimulatedGroup group, SimMachine machine, int index) {
@@ -88,6 +93,7 @@ final class SimCopy implements SimPart {
     this.world = machine.world;
     this.log = new SimDisk(world.random.split());
     this.promises = new SimDisk(world.random.split());
+    this.directory = new SimDisk(world.random.split());
     this.store = new SimStore(world.random.split());
     this.diskNs = world.between(SimWorld.MS, 16 * SimWorld.MS);
     this.images = new SimImages(this);
@@ -122,10 +128,6 @@ final class SimCopy implements SimPart {
     return !isHosted || host != null;
   }
 
-  GroupSettings settings() {
-    return host == null ? group.settings(this) : host.settings();
-  }
-
   /// The quorum for a run of its data.
   ConfigQuorum quorum(SimRun run) {
     return host == null ? group.quorum.port(run::later, index) : host.quorum();
@@ -141,52 +143,47 @@ final class SimCopy implements SimPart {
     if (!isWanted()) {
       return;
     }
-    SimRun run =
-        new SimRun(
-            machine,
-            () -> group.machines.died(machine),
-            cause -> group.wantsImage(Objects.requireNonNull(server), cause));
-    try {
-      SimServer opened = health.open(new Data(run));
-      if (opened == null) {
-        vote(run);
-      } else {
-        opened.start();
-        if (host != null) {
-          opened.follow(host.spec());
-        }
-      }
-    } catch (SimCrash | IOException e) {
-      run.end();
-      server = null;
-      throw e;
+    MemberPlan plan = host == null ? standalonePlan() : host.plan();
+    SimServer started = new SimServer(this, Objects.requireNonNull(machine.process));
+    if (started.start(plan)) {
+      server = started;
+    } else {
+      voting = started;
+    }
+    if (host != null) {
+      started.follow(host.spec());
     }
   }
 
-  private void vote(SimRun run) {
-    voting = run;
-    Runnable restart = () -> group.machines.restart(this);
-    new ExclusionWatch(health, settings(), quorum(run), run.scheduler(), restart).start();
-  }
-
-  private void endVoting() {
-    if (voting != null) {
-      voting.end();
-      voting = null;
+  /// Starts the process if necessary. A configuration could name only groups of two copies.
+  private MemberPlan standalonePlan() throws IOException {
+    MemberSpec spec = group.specOf(this);
+    if (machine.process == null) {
+      machine.process = new SimProcess(group.machines, machine, spec.self().client().port(), false);
+      machine.process.openPeerPort(spec.self().peer().port());
     }
+    SimProcess process = machine.process;
+    ClientPorts ports = new ClientPorts(process.config, null);
+    return new MemberPlan(
+        0,
+        () -> group.configOf(process, spec),
+        () -> spec,
+        null,
+        (listener, config, _) -> process.runBlocking(() -> ports.openForShard(listener, config)),
+        () -> {},
+        () -> {});
   }
 
   @Override
-  public Runnable halt() {
-    endVoting();
-    SimServer running = server;
-    return running == null ? NOTHING : running.halt();
+  public void halt() {
+    if (server != null) {
+      server.halt();
+    }
   }
 
   @Override
   public void shutDown(Runnable whenDone) {
-    endVoting();
-    SimServer running = server;
+    SimServer running = server == null ? voting : server;
     if (running == null) {
       whenDone.run();
       return;
@@ -206,14 +203,14 @@ final class SimCopy implements SimPart {
   }
 
   /// A process has begun.
-  void started(SimServer begun, Incarnation is) {
+  void started(Incarnation is) {
     SimWatch.check(
         !hasLostPower || is.bootId().equals(machine.bootId()),
         "I6: %s is what it was before it lost power",
         id);
     hasLostPower = false;
     isClean = false;
-    server = begun;
+
     names.removeIf(name -> name.equals(is) || group.isVolatile());
     names.add(is);
   }
@@ -221,6 +218,7 @@ final class SimCopy implements SimPart {
   /// An empty copy takes its place.
   void replace() {
     gone();
+    directory = new SimDisk(world.random.split());
     log = new SimDisk(world.random.split());
     promises = new SimDisk(world.random.split());
     store = new SimStore(world.random.split());
@@ -332,13 +330,14 @@ final class SimCopy implements SimPart {
   /// The member has stopped in good order; its process may go on.
   void closed() {
     List<Runnable> waiting = List.copyOf(whenClosed);
+    isClean |= server != null;
     gone();
     log.failAt(-1, SimFault.EIO);
-    isClean = true;
     waiting.forEach(Runnable::run);
   }
 
   private void gone() {
+    voting = null;
     server = null;
     whenClosed.clear();
     SimDisk older = forgotten;
@@ -349,41 +348,27 @@ final class SimCopy implements SimPart {
     errorAtCall = -1;
   }
 
-  /// Its disks, as a start finds them.
-  private final class Data implements CopyHealth.Data<SimServer> {
-    private final SimRun run;
-
-    Data(SimRun run) {
-      this.run = run;
+  /// Puts a complete image in the place of the data, as a start does.
+  ImageOutcome installImage() throws IOException {
+    ImageOutcome image = images.install();
+    if (image == ImageOutcome.INSTALLED) {
+      crashAtCall = -1; // they were those of the former disk
+      errorAtCall = -1;
     }
+    return image;
+  }
 
-    @Override
-    public SimServer open() throws IOException {
-      ImageOutcome image = images.install();
-      if (image == ImageOutcome.INSTALLED) {
-        crashAtCall = -1; // they were those of the former disk
-        errorAtCall = -1;
-      }
-      return new SimServer(group, SimCopy.this, run, image);
-    }
-
-    @Override
-    public boolean isReplaceable() throws IOException {
-      return isCorrupted && MemberFiles.areOfGroup(promises);
-    }
-
-    @Override
-    public void setAside() throws IOException {
-      SimWatch.check(
-          !group.quorum.newest().isPrimary(id), "%s is set aside and is the last copy", id);
-      MemberFiles.forgetCopy(promises, world.random.split());
-      log = new SimDisk(world.random.split());
-      store = new SimStore(world.random.split());
-      images.forgetAll();
-      names.clear();
-      crashAtCall = -1;
-      setAside++;
-    }
+  /// See [CopyHealth.Data#setAside].
+  void setAside() throws IOException {
+    SimWatch.check(
+        !group.quorum.newest().isPrimary(id), "%s is set aside and is the last copy", id);
+    MemberFiles.forgetCopy(promises, world.random.split());
+    log = new SimDisk(world.random.split());
+    store = new SimStore(world.random.split());
+    images.forgetAll();
+    names.clear();
+    crashAtCall = -1;
+    setAside++;
   }
 
   @Override

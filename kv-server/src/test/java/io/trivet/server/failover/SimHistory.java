@@ -4,19 +4,24 @@ import static io.trivet.server.failover.SimWatch.check;
 
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.WritePolicy;
+import io.trivet.server.history.ListAccess;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogLineage;
 import io.trivet.storage.log.LogReader;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /// The frames that are committed. The primaries' watermarks tell which: all below, from whomever
 /// they are read, are one history that never changes (I4, I14, I18).
@@ -37,7 +42,9 @@ final class SimHistory {
   private final Set<Frame> lost = new HashSet<>();
   private final Map<SimServer, Integer> verified = new HashMap<>();
   private final Map<SimServer, Frame> strays = new HashMap<>();
+  private final Map<SimServer, Long> strayEnds = new HashMap<>();
   private final Map<Integer, WritePolicy> policies = new HashMap<>(); // the last of each epoch
+  private final Map<String, Long> sequences = new HashMap<>(); // of each element's first frame
   private int laxFrom = NONE; // index of the first frame that only its primary need have
   private int rulingEpoch;
 
@@ -52,6 +59,7 @@ final class SimHistory {
     parent.committed.stream()
         .filter(frame -> frame.endSequence <= endSequence)
         .forEach(committed::add);
+    sequences.putAll(parent.sequences);
     check(end() == endSequence, "E10: a split at %d, and committed is %d", endSequence, end());
   }
 
@@ -59,7 +67,7 @@ final class SimHistory {
   void loseAll() {
     lost.addAll(committed);
     committed.clear();
-    lostBehind.accept(0);
+    loseElementsAfter(0);
   }
 
   /// The next primary may lack any of the frames.
@@ -70,6 +78,22 @@ final class SimHistory {
   /// The end of the last committed frame.
   long end() {
     return committed.isEmpty() ? 1 : committed.getLast().endSequence;
+  }
+
+  /// The sequence of the frame with the newest element that an access shows; beyond [#end] if that
+  /// is not committed.
+  long sequenceOf(ListAccess access) {
+    return switch (access) {
+      case ListAccess.Append(_, String element) -> sequences.getOrDefault(element, Long.MAX_VALUE);
+      case ListAccess.Read(_, List<String> read) ->
+          read.isEmpty()
+              ? KeyspaceTxn.INITIAL_STATE
+              : sequences.getOrDefault(read.getLast(), Long.MAX_VALUE);
+    };
+  }
+
+  int losses() {
+    return lost.size();
   }
 
   /// A number for all of it.
@@ -89,6 +113,7 @@ final class SimHistory {
             && log.epochs().epochOf(frame.endSequence) == frame.epoch;
     if (!isThere) {
       strays.remove(server);
+      strayEnds.remove(server);
       verified.remove(server);
     }
     return isThere;
@@ -104,6 +129,7 @@ final class SimHistory {
     GroupConfig newest = group.quorum.newest();
     policies.put(newest.epoch(), newest.policy().writePolicy());
     if (isAstray(server)) {
+      loseStrayElements(server);
       return;
     }
     GroupLog log = server.storage().log();
@@ -115,8 +141,9 @@ final class SimHistory {
         log.appendedSequence(),
         endBefore(index));
     int epoch = log.lastEpoch();
-    boolean isRuling = server.hasBegunItsEpoch() && epoch >= rulingEpoch;
-    if (isRuling) {
+    boolean mayRule =
+        epoch >= rulingEpoch && (epoch != newest.epoch() || newest.isPrimary(server.copy().id));
+    if (mayRule && epoch > rulingEpoch && server.hasBegunItsEpoch()) {
       rulingEpoch = epoch;
     }
     if (endBefore(index) < firstReadable(server)) {
@@ -130,7 +157,11 @@ final class SimHistory {
       index = read(server, log, index, limit);
     }
     boolean hasAllCommitted = limit >= log.epochs().lastStartSequence();
-    if (isRuling && hasAllCommitted && index < committed.size() && isReadable(server)) {
+    if (mayRule
+        && hasAllCommitted
+        && index < committed.size()
+        && server.hasBegunItsEpoch()
+        && isReadable(server)) {
       lose(server, index);
     }
     verified.put(server, index);
@@ -160,20 +191,31 @@ final class SimHistory {
   }
 
   private int read(SimServer server, GroupLog log, int from, long limit) {
-    int index = from;
-    try (LogReader reader = log.reader(endBefore(from), BUFFER_BYTES)) {
+    AtomicInteger index = new AtomicInteger(from);
+    return from
+        + forEachFrame(
+            server,
+            endBefore(from),
+            limit,
+            address -> compare(server, log.lastEpoch(), address, index.getAndIncrement()));
+  }
+
+  /// Shows the address of each frame until the visitor rejects one; returns how many it accepted.
+  private static int forEachFrame(SimServer server, long from, long limit, LongPredicate visitor) {
+    int count = 0;
+    try (LogReader reader = server.storage().log().reader(from, BUFFER_BYTES)) {
       for (int bytes = reader.read(limit); bytes > 0; bytes = reader.read(limit)) {
         for (int at = 0; at < bytes; at += FrameDescriptor.length(reader.address() + at)) {
-          if (!compare(server, log.lastEpoch(), frameAt(reader.address() + at), index)) {
-            return index;
+          if (!visitor.test(reader.address() + at)) {
+            return count;
           }
-          index++;
+          count++;
         }
       }
     } catch (IOException e) {
       check(!isReadable(server), "%s cannot read its log: %s", server, e);
     }
-    return index;
+    return count;
   }
 
   private static boolean isReadable(SimServer server) {
@@ -181,7 +223,8 @@ final class SimHistory {
   }
 
   /// @return false if the process is astray with that frame
-  private boolean compare(SimServer server, int epoch, Frame found, int index) {
+  private boolean compare(SimServer server, int epoch, long address, int index) {
+    Frame found = frameAt(address);
     boolean isNew = index == committed.size();
     if (!isNew && committed.get(index).equals(found)) {
       return true;
@@ -193,6 +236,7 @@ final class SimHistory {
     }
     if (isRuling || (isNew && server.isPrimary() && !isLax)) {
       committed.add(found);
+      elementsAt(address).forEach(element -> sequences.putIfAbsent(element, found.endSequence));
       laxFrom = isLax ? Math.min(laxFrom, index) : NONE;
       return true;
     }
@@ -207,6 +251,7 @@ final class SimHistory {
         found,
         isNew ? "not" : committed.get(index));
     strays.put(server, found);
+    loseStrayElements(server);
     return false;
   }
 
@@ -220,7 +265,43 @@ final class SimHistory {
     lost.addAll(gone);
     gone.clear();
     laxFrom = laxFrom == index ? NONE : laxFrom;
-    lostBehind.accept(endBefore(index));
+    loseElementsAfter(endBefore(index));
+  }
+
+  private void loseElementsAfter(long sequence) {
+    sequences.forEach((element, at) -> {
+      if (at > sequence) {
+        group.machines.history.lose(element);
+      }
+    });
+    sequences.values().removeIf(at -> at > sequence);
+    lostBehind.accept(sequence);
+  }
+
+  /// A deposed primary may go on committing alone until its lease ends.
+  private void loseStrayElements(SimServer server) {
+    GroupLog log = server.storage().log();
+    long limit = Math.min(server.committed(), log.publishedSequence());
+    long from = Math.max(firstReadable(server), strayEnds.getOrDefault(server, 0L));
+    if (limit > from) {
+      strayEnds.put(server, limit);
+      forEachFrame(
+          server,
+          from,
+          limit,
+          address -> {
+            elementsAt(address).stream()
+                .filter(element -> !sequences.containsKey(element))
+                .forEach(group.machines.history::lose);
+            return true;
+          });
+    }
+  }
+
+  private static List<String> elementsAt(long address) {
+    byte[] frame = new byte[FrameDescriptor.length(address)];
+    Native.copyOut(address, frame, 0, frame.length);
+    return ClientHistory.elementsIn(new String(frame, StandardCharsets.ISO_8859_1));
   }
 
   private long endBefore(int index) {

@@ -15,7 +15,6 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.netty.util.concurrent.Ticker;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.TimeUnit;
@@ -24,16 +23,16 @@ import java.util.concurrent.TimeUnit;
 final class SimLoop extends AbstractEventExecutor implements EventLoop {
   private final SimRun run;
   private final SimNetwork network;
-  private final String words;
+  private final int number;
   private final SimThread thread;
-  private final List<SimNetwork.End> ends = new ArrayList<>();
+
   private final Promise<Object> terminated = new DefaultPromise<>(ImmediateEventExecutor.INSTANCE);
 
-  /// @param words with which its connections begin: they lead to loops of the same
-  SimLoop(SimRun run, SimNetwork network, String words) {
+  /// @param number among the loops of its process
+  SimLoop(SimRun run, SimNetwork network, int number) {
     this.run = run;
     this.network = network;
-    this.words = words;
+    this.number = number;
     this.thread = new SimThread(run, false, MS / 20, 2 * MS);
   }
 
@@ -45,19 +44,13 @@ final class SimLoop extends AbstractEventExecutor implements EventLoop {
     return network;
   }
 
-  String words() {
-    return words;
+  SimThread thread() {
+    return thread;
   }
 
   /// Does something after a true delay, in its turn.
   void later(long delayNs, Runnable task) {
     run.later(delayNs, () -> thread.execute(task));
-  }
-
-  /// A connection has been made, and is this loop's.
-  void hold(SimNetwork.End end) {
-    ends.add(end);
-    end.channel().connected(end);
   }
 
   /// Whether it has nothing to do.
@@ -67,7 +60,7 @@ final class SimLoop extends AbstractEventExecutor implements EventLoop {
 
   /// The other ends learn that nobody is here any more.
   void hangUp() {
-    ends.forEach(SimNetwork.End::close);
+    run.channels.forEach(SimChannel::hangUp);
   }
 
   /// Is busy with one thing for so long.
@@ -83,7 +76,11 @@ final class SimLoop extends AbstractEventExecutor implements EventLoop {
   /// Ends: whoever kept something for this loop lets it go.
   void terminate() {
     if (!isTerminated()) {
-      ends.forEach(end -> run(end.channel()::receiveEnd));
+      for (SimChannel channel : List.copyOf(run.channels)) {
+        if (channel.isRegistered() && equals(channel.eventLoop())) {
+          run(() -> channel.unsafe().close(channel.unsafe().voidPromise()));
+        }
+      }
       terminated.setSuccess(this);
     }
   }
@@ -91,6 +88,20 @@ final class SimLoop extends AbstractEventExecutor implements EventLoop {
   @Override
   public void execute(Runnable task) {
     thread.execute(task);
+    if (run.drainLoops != null) {
+      run.drainLoops.run();
+    }
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return this == other;
+  }
+
+  /// Servers iterate over hash maps of their loops, and a seed must replay exactly.
+  @Override
+  public int hashCode() {
+    return number;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.trivet.storage.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// A machine: clocks, power, and the process on it with all its parts, if one runs.
 final class SimMachine implements Clock {
@@ -30,8 +31,14 @@ final class SimMachine implements Clock {
   /// Which others its process hears.
   PeerPulse pulse = new PeerPulse();
 
-  /// Told whenever a member may serve something else than before.
-  Runnable roleChanged = () -> {};
+  /// Null while none runs.
+  @Nullable SimProcess process;
+
+  /// Whether its process has hit a fatal error, and ends after the current event.
+  boolean hasExited;
+
+  /// Grows whenever something runs on it.
+  long steps;
 
   private final long clockOffsetNs;
   private final double clockRate;
@@ -92,14 +99,22 @@ final class SimMachine implements Clock {
     copies.forEach(SimCopy::heal);
   }
 
-  /// Whether the process died in a call of a disk.
+  void endProcess() {
+    hasExited = false;
+    if (process != null) {
+      process.end();
+      process = null;
+    }
+  }
+
+  /// Whether the process died in a call of a disk, or has exited.
   boolean hasCrashed() {
     for (SimCopy copy : copies) {
       if (copy.hasCrashed()) {
         return true;
       }
     }
-    return false;
+    return hasExited;
   }
 
   /// The process is gone; what it had written stays.

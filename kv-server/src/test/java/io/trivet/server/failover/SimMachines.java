@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class SimMachines {
   final SimWorld world;
   final SimNetwork network;
+  final ClientHistory history = new ClientHistory();
+
+  /// Whether the clients send nothing new.
+  boolean areClientsHeld;
+
   private final List<SimMachine> all;
   private boolean areFaultsOver;
   private @Nullable AssertionError broken;
@@ -57,17 +62,22 @@ final class SimMachines {
     if (broken != null) {
       throw broken;
     }
+    for (SimMachine machine : all) {
+      if (machine.hasCrashed() && machine.process != null) {
+        died(machine);
+      }
+    }
   }
 
   /// Starts all that does not run.
   void start(SimMachine machine) {
-    if (machine.isLeaving) {
+    if (machine.isLeaving || machine.hasExited) {
       return;
     }
     machine.powerOn();
     try {
       for (SimPart part : machine.parts) {
-        if (!part.isRunning()) {
+        if (!part.isRunning() && !machine.hasCrashed()) {
           part.start();
         }
       }
@@ -95,10 +105,10 @@ final class SimMachines {
   ///
   /// @param how what the machine loses
   void stop(SimMachine machine, Runnable how) {
-    List<Runnable> rest = machine.parts.stream().map(SimPart::halt).toList();
+    machine.parts.forEach(SimPart::halt);
     how.run();
     machine.isLeaving = false;
-    rest.forEach(Runnable::run);
+    machine.endProcess();
   }
 
   void stopFor(SimMachine machine, long durationNs, Runnable how) {
@@ -118,6 +128,7 @@ final class SimMachines {
       part.shutDown(() -> {
         if (machine.isLeaving && !machine.isRunning()) {
           machine.isLeaving = false;
+          machine.endProcess();
           machine.shutDown();
           world.after(durationNs, () -> start(machine));
         }
@@ -132,12 +143,10 @@ final class SimMachines {
     }
   }
 
-  /// An empty copy takes the place of one, and its neighbours go on.
+  /// An empty copy takes the place of one, while its process is down.
   void replace(SimCopy copy) {
-    Runnable rest = copy.halt();
+    died(copy.machine);
     copy.replace();
-    rest.run();
-    startSoon(copy.machine);
   }
 
   /// Breaks something now and then, until [#heal].
@@ -251,5 +260,15 @@ final class SimMachines {
     if (world.chance(machine.copies.stream().allMatch(isSynced) ? 60 : 5)) {
       stopFor(other, world.between(MS, 1000 * MS), other::powerCut);
     }
+  }
+
+  /// The member with data that has this client port; null if there is none.
+  @Nullable SimServer serverAt(int port) {
+    return all.stream()
+        .flatMap(machine -> machine.copies.stream())
+        .map(SimCopy::server)
+        .filter(server -> server != null && server.port() == port)
+        .findFirst()
+        .orElse(null);
   }
 }

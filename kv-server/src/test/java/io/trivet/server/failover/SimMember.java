@@ -8,23 +8,24 @@ import io.trivet.server.cluster.host.MemberRunner;
 import io.trivet.server.cluster.host.MemberSpec;
 import io.trivet.server.cluster.host.OpenClone;
 import io.trivet.server.cluster.host.SplitCopy;
-import io.trivet.server.config.GroupSettings;
+import io.trivet.server.member.MemberPlan;
+import io.trivet.server.member.MemberRun;
 import io.trivet.server.view.GroupAccess;
 import java.io.IOException;
-import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A member as the real host runs it in a simulation: a vote that outlives its data, and either the
-/// machine's [SimCopy] of the shard or a voter's view.
+/// machine's [SimCopy] of the shard or a voter.
 final class SimMember implements MemberRunner.RunningMember, CloneSource {
   private final SimNode node;
   private final SimulatedGroup group;
   private final SimCopy copy;
   private final SharedQuorum vote;
   private MemberSpec spec;
-  private @Nullable ConfigQuorum lent;
-  private @Nullable GroupView voter;
+  private @Nullable SimRuntime voterRuntime;
+  private @Nullable MemberRun voter;
   private boolean isStopping;
 
   SimMember(SimNode node, MemberSpec spec) {
@@ -47,16 +48,8 @@ final class SimMember implements MemberRunner.RunningMember, CloneSource {
       node.run.later(0, () -> group.machines.start(node.machine));
       return;
     }
-    GroupView view =
-        new GroupView(
-            settings(),
-            new SimNode.Nobody(),
-            FailoverCall.plain(List.of()),
-            _ -> {},
-            node.machine,
-            Thread::new);
-    quorum().watch(view::observed);
-    voter = view;
+    voterRuntime = new SimRuntime(node.process, node.process.newRun(), copy, null);
+    voter = voterRuntime.startWithoutData(plan(), new SimVote(node.process.peers, this::quorum));
   }
 
   MemberSpec spec() {
@@ -68,17 +61,26 @@ final class SimMember implements MemberRunner.RunningMember, CloneSource {
     return spec.hasCopy() || copy.isRunning();
   }
 
-  GroupSettings settings() {
-    return group.settings(spec.self(), spec.members(), spec.bootstrap(), spec.copyVersion());
+  /// What each of its runs is made from.
+  MemberPlan plan() {
+    return new MemberPlan(
+        spec.shard(),
+        () -> group.configOf(node.process, spec),
+        () -> spec,
+        node.seenFrom(spec.shard()),
+        (listener, config, services) ->
+            node.process.runBlocking(() -> {
+              node.table.opens();
+              node.openPort(listener, config);
+              node.port.opened(spec.shard(), listener, services);
+            }),
+        () -> {},
+        node::roleChanged);
   }
 
-  /// The quorum for the next run of its data; the previous run's is closed.
+  /// The quorum for one run.
   ConfigQuorum quorum() {
-    if (lent != null) {
-      lent.close();
-    }
-    lent = vote.view();
-    return lent;
+    return vote.view();
   }
 
   /// Null unless its data is open.
@@ -90,7 +92,7 @@ final class SimMember implements MemberRunner.RunningMember, CloneSource {
   public void update(MemberSpec next) {
     spec = next;
     if (voter != null) {
-      voter.moved(next.members());
+      voter.follow(next);
     } else if (copy.server() != null) {
       copy.server().follow(next);
     }
@@ -118,20 +120,28 @@ final class SimMember implements MemberRunner.RunningMember, CloneSource {
   }
 
   private void close(Runnable then) {
+    MemberRun stopped = voter;
     voter = null;
+    if (stopped != null) {
+      Objects.requireNonNull(voterRuntime)
+          .stopMember(stopped::leave, () -> stopped.close(false), () -> voterRuntime = null);
+    }
     copy.host(null);
     copy.shutDown(() -> {});
     whenClosed(then);
   }
 
   private void whenClosed(Runnable then) {
-    node.run.later(MS, copy.isRunning() ? () -> whenClosed(then) : then);
+    node.run.later(MS, copy.isRunning() || voterRuntime != null ? () -> whenClosed(then) : then);
   }
 
   @Override
   public @Nullable GroupAccess group() {
     SimServer server = copy.server();
-    return server == null ? voter : server.access();
+    if (server != null) {
+      return server.access();
+    }
+    return voter == null ? null : voter.group();
   }
 
   @Override

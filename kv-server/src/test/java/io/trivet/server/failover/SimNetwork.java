@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import static io.trivet.raft.agent.SimWorld.MS;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.ConnectTimeoutException;
 import io.trivet.raft.agent.SimWorld;
@@ -24,20 +25,29 @@ import org.jspecify.annotations.Nullable;
 final class SimNetwork {
   private static final int MACHINES = 100;
 
-  /// Who listens on a port shares it with others: each has what begins with its own words.
-  private record Door(int port, String words) {}
+  /// After which the probes of a connection with SO_KEEPALIVE have found its peer gone.
+  private static final long KEEP_ALIVE_NS = 5_000 * MS;
 
-  private record Listener(SimLoop loop, Consumer<Channel> acceptor) {}
+  /// A bound port.
+  record Listener(SimLoop loop, Consumer<Channel> acceptor) {
+    void accept(SimChannel channel, SimSocket socket) {
+      channel.connected(socket, loop.run());
+      loop.execute(() -> acceptor.accept(channel));
+    }
+  }
 
   private final SimWorld world;
   private final Map<Integer, SimMachine> ports = new HashMap<>();
-  private final Map<Door, Listener> listeners = new HashMap<>();
+  private final Map<Integer, Listener> listeners = new HashMap<>();
   private final long[][] cutUntilNs = new long[MACHINES][MACHINES];
 
   /// Ends whose bytes a cut holds up.
   private final Set<End> held = new LinkedHashSet<>();
 
+  private long trace;
+
   SimNetwork(SimWorld world) {
+    SimChannelId.reset();
     this.world = world;
   }
 
@@ -46,9 +56,30 @@ final class SimNetwork {
     ports.put(port, machine);
   }
 
-  /// Connections to that port by loops of the same words are accepted on this one, while it lives.
+  /// Hands the connections to a port, not yet registered, to an acceptor on that loop.
   void listen(int port, SimLoop loop, Consumer<Channel> acceptor) {
-    listeners.put(new Door(port, loop.words()), new Listener(loop, acceptor));
+    SimWatch.check(listenerAt(port) == null, "port %d is bound twice", port);
+    listeners.put(port, new Listener(loop, acceptor));
+  }
+
+  void stopListening(int port) {
+    listeners.remove(port);
+  }
+
+  /// Null if no running process listens there.
+  @Nullable Listener listenerAt(int port) {
+    Listener listener = listeners.get(port);
+    return listener == null || listener.loop.run().isGone() ? null : listener;
+  }
+
+  /// Adds bytes that are sent now to the [#trace].
+  void record(byte[] bytes) {
+    trace = 31 * (31 * trace + Arrays.hashCode(bytes)) + world.nowNs();
+  }
+
+  /// A hash of everything that was sent, and when.
+  long trace() {
+    return trace;
   }
 
   /// Nothing that leaves one machine arrives at the other one before so much time has passed.
@@ -80,16 +111,17 @@ final class SimNetwork {
         .later(
             channel.config().getConnectTimeoutMillis() * MS,
             () -> from.run(() -> fail(channel, promise, new ConnectTimeoutException())));
-    Door door = new Door(remote.getPort(), from.words());
+
     world.after(
-        arrivalNs(near, target) - world.nowNs(), () -> ring(from, channel, target, door, promise));
+        arrivalNs(near, target) - world.nowNs(),
+        () -> ring(from, channel, target, remote.getPort(), promise));
   }
 
   private void ring(
-      SimLoop from, SimChannel channel, SimMachine target, Door door, ChannelPromise promise) {
-    Listener listener = listeners.get(door);
+      SimLoop from, SimChannel channel, SimMachine target, int port, ChannelPromise promise) {
+    Listener listener = listenerAt(port);
     long backNs = arrivalNs(target, from.run().machine()) - world.nowNs();
-    if (listener == null || listener.loop.run().isGone()) {
+    if (listener == null) {
       if (target.isPowered) {
         var refused = new ConnectException("Connection refused: " + target);
         from.later(backNs, () -> fail(channel, promise, refused));
@@ -101,21 +133,15 @@ final class SimNetwork {
     End near = new End(from, channel);
     far.peer = near;
     near.peer = far;
-    listener.loop.later(
-        0,
-        () -> {
-          listener.loop.hold(far);
-          var _ = listener.loop.register(accepted);
-          listener.acceptor.accept(accepted);
-        });
+    listener.accept(accepted, far);
     from.later(backNs, () -> open(from, channel, near, promise));
   }
 
   private static void open(SimLoop from, SimChannel channel, End near, ChannelPromise promise) {
-    if (promise.isDone()) {
+    if (promise.isDone() || !channel.isOpen()) {
       near.close();
     } else {
-      from.hold(near);
+      channel.connected(near, from.run());
       promise.setSuccess();
       channel.pipeline().fireChannelActive();
     }
@@ -133,7 +159,7 @@ final class SimNetwork {
   }
 
   /// One end of a connection.
-  final class End {
+  private final class End implements SimSocket {
     private final SimLoop owner;
     private final SimChannel channel;
     private @Nullable End peer;
@@ -146,22 +172,32 @@ final class SimNetwork {
       this.channel = channel;
     }
 
-    SimChannel channel() {
-      return channel;
+    @Override
+    public int bytesPerSecond() {
+      return machine().sentBytesPerSecond;
     }
 
-    void send(byte[] bytes) {
+    @Override
+    public void send(byte[] bytes) {
       if (!owner.run().isGone() && !isClosed) {
+        record(bytes);
         toPeer(to -> to.arrived(bytes));
       }
     }
 
-    /// Says goodbye to the other end, behind what was sent.
-    void close() {
+    @Override
+    public void close() {
       if (!isClosed) {
         isClosed = true;
+        End other = Objects.requireNonNull(peer);
+        if (channel.hasOption(ChannelOption.SO_LINGER, 0)
+            && !areJoined(machine(), other.machine())) {
+          underWay.clear();
+        }
         if (machine().isPowered) {
           toPeer(End::ended);
+        } else if (other.channel.hasOption(ChannelOption.SO_KEEPALIVE, true)) {
+          world.after(KEEP_ALIVE_NS, other::ended);
         }
       }
     }
@@ -202,7 +238,7 @@ final class SimNetwork {
 
     private void arrived(byte[] bytes) {
       if (!owner.run().isGone()) {
-        owner.later(0, () -> channel.receive(bytes));
+        channel.receive(bytes);
       } else if (machine().isPowered) {
         toPeer(End::ended); // a machine that knows nothing of the connection says so
       }
@@ -210,7 +246,7 @@ final class SimNetwork {
 
     private void ended() {
       isClosed = true;
-      owner.later(0, channel::receiveEnd);
+      channel.receiveEnd();
     }
   }
 }

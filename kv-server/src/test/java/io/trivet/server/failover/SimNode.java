@@ -7,11 +7,10 @@ import io.trivet.raft.NodeAddress;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.FreedPort;
 import io.trivet.raft.map.MapNode;
-import io.trivet.raft.peer.PeerIo;
-import io.trivet.raft.peer.PeerPulse;
-import io.trivet.raft.peer.PeerTransport;
+import io.trivet.raft.peer.PeerProtocol;
 import io.trivet.server.cluster.AddressWatch;
 import io.trivet.server.cluster.ClusterTable;
+import io.trivet.server.cluster.FakeMaps;
 import io.trivet.server.cluster.MapFollower;
 import io.trivet.server.cluster.NodeTalk;
 import io.trivet.server.cluster.PortWatch;
@@ -23,30 +22,31 @@ import io.trivet.server.cluster.host.MemberRunner;
 import io.trivet.server.cluster.host.MemberSpec;
 import io.trivet.server.cluster.leader.ControlPlane;
 import io.trivet.server.config.Config;
-import io.trivet.server.config.ConfigException;
-import io.trivet.server.config.ConfigLoader;
-import io.trivet.server.config.GroupMember;
+import io.trivet.server.config.NetworkOptions;
+import io.trivet.server.crossshard.transport.ObservedTransport;
+import io.trivet.server.crossshard.transport.TransactionPort;
+import io.trivet.server.forward.FaultyForwarding;
+import io.trivet.server.member.ClientPorts;
+import io.trivet.server.member.MemberPlan;
+import io.trivet.server.member.MemberRun;
+import io.trivet.server.member.NodePort;
+import io.trivet.server.net.Listener;
+import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
-import io.trivet.server.view.PauseControl;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a node's part in a cluster: the real table, gossip, map follower and host. The host
-/// runs [SimMember]s, and [SimPorts] routes the clients.
+/// One run of a node's part in a cluster: the real table, gossip, map follower, node port and host.
+/// The host runs [SimMember]s.
 final class SimNode implements MemberRunner {
-  private static final Config CONFIG = config();
-
-  private static final PeerIo IO =
-      new PeerIo(PeerIo.nio().handlers(), PeerIo.nio().serverChannel(), SimChannel.class);
 
   final SimulatedCluster cluster;
   final SimMachine machine;
@@ -55,7 +55,8 @@ final class SimNode implements MemberRunner {
   final ClusterTable table;
   final MemberHost host;
   final ControlPlane control;
-  final SimPorts ports = new SimPorts(this);
+  final SimProcess process;
+  final NodePort port;
 
   /// By shard, until they have stopped.
   final SortedMap<Integer, SimMember> members = new TreeMap<>();
@@ -64,65 +65,73 @@ final class SimNode implements MemberRunner {
   final SortedMap<Integer, Integer> redirects = new TreeMap<>();
 
   private final SimNodePart part;
+  private final SimRuntime portRuntime;
+  private final NodeTalk talk;
   private int copies;
 
   SimNode(SimNodePart part) throws IOException {
     this.part = part;
     this.cluster = part.cluster;
     this.machine = part.machine;
-    this.run =
-        new SimRun(
-            machine,
-            () -> cluster.machines.died(machine),
-            cause -> {
-              throw cause;
-            });
-    this.loop = new SimLoop(run, cluster.machines.network, "talk");
+    this.process =
+        new SimProcess(cluster.machines, machine, SimulatedCluster.nodePort(machine), true);
+    machine.process = process;
+    this.run = process.newRun();
+    this.loop = process.peerLoop;
     this.table = new ClusterTable(machine.id, machine);
     table.adopt(part.map());
+    this.portRuntime = new SimRuntime(process, process.newRun(), null, null);
+    this.port = new NodePort(process.node(portRuntime), process.config, table, this::seenFrom);
     Executor disk = new SimThread(run, true, 20 * MS, 400 * MS);
-    this.host = new MemberHost(CONFIG, table, part.directories, this, run.scheduler(), disk);
+    this.host =
+        new MemberHost(process.config, table, part.directories, this, run.scheduler(), disk);
     MapFollower maps =
         new MapFollower(table, new SimThread(run, true, 4 * MS, 200 * MS), this::store, _ -> {});
-    NodeTalk talk = gossip(maps);
-    machine.roleChanged =
-        () -> {
-          talk.tell();
-          host.lookSoon();
-        };
+    this.talk = gossip(maps);
+    openPeerPort();
+    port.begin(process.peers.transport());
     cluster.keepers.watch(run, maps::follow);
     host.begin();
     this.control = new ControlPlane(table, talk, new SimControl(this), run.scheduler(), machine);
     control.begin();
   }
 
-  private static Config config() {
-    try {
-      return ConfigLoader.load(null, List.of());
-    } catch (ConfigException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
   private NodeTalk gossip(MapFollower maps) {
     MapNode place = Objects.requireNonNull(part.map().node(machine.id));
-    machine.pulse = new PeerPulse();
-    NodeTalk talk =
-        new NodeTalk(
-            new PeerTransport(IO, null, loop),
-            null,
-            table,
-            this::served,
-            maps::follow,
-            machine.pulse,
-            new PortWatch(table, this::reaches, loop, loop, host::handOver, machine),
-            new AddressWatch(table, _ -> place.client(), () -> null),
-            () -> true,
-            machine);
+    return new NodeTalk(
+        process.peers.transport(),
+        null,
+        table,
+        this::served,
+        maps::follow,
+        machine.pulse,
+        new PortWatch(table, this::reaches, loop, loop, host::handOver, machine),
+        new AddressWatch(table, _ -> place.client(), () -> null),
+        () -> true,
+        machine);
+  }
+
+  private void openPeerPort() {
     TalkPort talks = new TalkPort();
     talks.open(talk);
-    cluster.machines.network.listen(place.peer().port(), loop, talks.protocol().acceptor());
-    return talk;
+    var transactions = new TransactionPort(machine.id, table::facts, machine::monotonicNs);
+    process.runningShards.connect(shard ->
+        ObservedTransport.open(
+            transactions,
+            shard,
+            process.peers.transport(),
+            message -> SimTransactionWatch.sent(cluster.groups.get(shard.shard() - 1), message)));
+    PeerProtocol forwarding =
+        switch (cluster.plant) {
+          case FORWARDED_WRITE_IS_REPEATED -> FaultyForwarding.withoutReceipts(port.protocol());
+          case FORWARDED_PIPELINE_IS_REORDERED -> FaultyForwarding.reordering(port.protocol());
+          default -> port.protocol();
+        };
+    process.openPeerPort(
+        Objects.requireNonNull(part.map().node(machine.id)).peer().port(),
+        talks.protocol(),
+        transactions.protocol(),
+        forwarding);
   }
 
   private boolean store(ClusterMap map) {
@@ -140,14 +149,36 @@ final class SimNode implements MemberRunner {
     return table.facts();
   }
 
-  Runnable halt() {
+  /// The cluster as the port of a shard sees it.
+  ClusterAccess seenFrom(int shard) {
+    return table.seenFrom(shard, List::of, new FakeMaps(), process.runningShards);
+  }
+
+  /// A member may serve something else than before.
+  void roleChanged() {
+    if (!run.isGone()) {
+      talk.tell();
+      host.lookSoon();
+    }
+  }
+
+  /// Opens the port of a member, unless the map gives it none.
+  void openPort(Listener listener, Config member) throws IOException {
+    if (!member.get(NetworkOptions.PORT).equals(process.config.get(NetworkOptions.PORT))) {
+      new ClientPorts(process.config, null).openForShard(listener, member);
+    }
+  }
+
+  void halt() {
     run.end();
-    machine.roleChanged = () -> {};
     machine.copies.forEach(copy -> copy.host(null));
-    return () -> {
-      loop.hangUp();
-      machine.world.after(0, loop::terminate);
-    };
+  }
+
+  /// Ends the gossip, and closes the node port behind its last replies.
+  void shutDown(Runnable done) {
+    halt();
+    talk.close();
+    portRuntime.stopMember(port::leave, port::close, done);
   }
 
   @Override
@@ -173,14 +204,27 @@ final class SimNode implements MemberRunner {
   }
 
   @Override
-  public Running redirect(FreedPort port) {
-    SimWatch.check(memberAt(port.portOffset()) == null, "%s has a port twice", machine);
-    redirects.put(port.portOffset(), port.shard());
+  public Running redirect(FreedPort freed) {
+    SimRuntime runtime = new SimRuntime(process, process.newRun(), null, null);
+    MemberPlan plan =
+        new MemberPlan(
+            freed.shard(),
+            () ->
+                process.config.ofMember(
+                    SimProcess.DIRECTORY, freed.portOffset(), "", List.of(), Map.of()),
+            () -> null,
+            seenFrom(freed.shard()),
+            (listener, config, _) -> process.runBlocking(() -> openPort(listener, config)),
+            () -> {},
+            () -> {});
+    MemberRun member = runtime.startWithoutData(plan, null);
+    redirects.put(freed.portOffset(), freed.shard());
     return done ->
-        run.later(
-            MS,
+        runtime.stopMember(
+            member::leave,
+            () -> member.close(false),
             () -> {
-              redirects.remove(port.portOffset());
+              redirects.remove(freed.portOffset());
               done.run();
             });
   }
@@ -237,35 +281,5 @@ final class SimNode implements MemberRunner {
                 .append(shard.epoch()));
     members.forEach((shard, member) -> text.append(", " + shard + ": " + member.rosterStatus()));
     return text.toString();
-  }
-
-  /// The clients of a voter.
-  static class Nobody implements GroupClients {
-    @Override
-    public CompletionStage<?> cut() {
-      return CompletableFuture.completedFuture(this);
-    }
-
-    @Override
-    public CompletionStage<?> passLoops() {
-      return CompletableFuture.completedFuture(this);
-    }
-
-    @Override
-    public CompletionStage<?> finishCommands() {
-      return CompletableFuture.completedFuture(this);
-    }
-
-    @Override
-    public void pause(PauseControl.Scope scope, long forMs) {}
-
-    @Override
-    public void resume() {}
-
-    @Override
-    public void primaryChanged(@Nullable GroupMember before, GroupMember now) {}
-
-    @Override
-    public void standbyChanged(GroupMember standby, GroupMember primary, boolean isInSync) {}
   }
 }

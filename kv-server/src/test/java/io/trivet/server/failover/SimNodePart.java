@@ -2,12 +2,12 @@ package io.trivet.server.failover;
 
 import io.trivet.raft.map.ClusterMap;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A machine's part in a cluster beside its data: the map and the members' directories on its disk,
 /// and who goes by it.
 final class SimNodePart implements SimPart {
-  private static final Runnable NOTHING = () -> {};
 
   final SimulatedCluster cluster;
   final SimMachine machine;
@@ -18,6 +18,7 @@ final class SimNodePart implements SimPart {
 
   private ClusterMap map;
   private @Nullable SimNode node;
+  private boolean isStopping;
 
   SimNodePart(SimulatedCluster cluster, SimMachine machine, ClusterMap first) {
     this.cluster = cluster;
@@ -50,7 +51,7 @@ final class SimNodePart implements SimPart {
 
   @Override
   public boolean isRunning() {
-    return node != null;
+    return node != null || isStopping;
   }
 
   @Override
@@ -59,15 +60,22 @@ final class SimNodePart implements SimPart {
   }
 
   @Override
-  public Runnable halt() {
-    SimNode running = node;
+  public void halt() {
+    if (node != null) {
+      node.halt();
+    }
     node = null;
-    return running == null ? NOTHING : running.halt();
+    isStopping = false;
   }
 
   @Override
   public void shutDown(Runnable whenDone) {
-    halt().run();
-    whenDone.run();
+    isStopping = true;
+    Objects.requireNonNull(node)
+        .shutDown(() -> {
+          isStopping = false;
+          whenDone.run();
+        });
+    node = null;
   }
 }

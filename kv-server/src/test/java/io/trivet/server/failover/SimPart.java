@@ -9,10 +9,8 @@ interface SimPart {
   /// Begins on what is there.
   void start() throws IOException;
 
-  /// Nothing of it happens any more.
-  ///
-  /// @return what remains to be done when its machine has lost what it loses
-  Runnable halt();
+  /// Its process is about to die.
+  void halt();
 
   /// Stops in good order; this takes a while.
   void shutDown(Runnable whenDone);

@@ -1,5 +1,6 @@
 package io.trivet.server.failover;
 
+import io.trivet.server.history.ListAccess;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.member.SimStorage;
 import io.trivet.storage.member.Storage;
@@ -9,7 +10,6 @@ import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.Random;
-import java.util.Set;
 
 /// What a machine did before it was of a group: it served lists as a single node.
 final class SimPast {
@@ -30,19 +30,25 @@ final class SimPast {
     storage.beginEpoch(storage.nextEpoch());
     try (OwnedTxn txn = storage.transaction()) {
       for (int i = 0; i < ELEMENTS; i++) {
-        append(txn, copy.machine, group.key(i % SimulatedGroup.KEYS), group);
+        append(
+            txn,
+            copy.machine,
+            group.key(i % SimulatedGroup.KEYS),
+            group,
+            1 + i / SimulatedGroup.KEYS);
       }
     }
     storage.close();
   }
 
-  private static void append(OwnedTxn txn, SimMachine machine, Bytes key, SimulatedGroup group) {
-    SimRequest request = new SimRequest(key, group.nextNumber(), Set.of());
+  private static void append(
+      OwnedTxn txn, SimMachine machine, Bytes key, SimulatedGroup group, int length) {
+    ListAccess.Append append = group.machines.history.newAppend(key);
     txn.begin(0, machine.wallMs());
     txn.lock(Slot.of(key.array()));
-    txn.edit(CollectionType.LIST, key).pushLast(Bytes.utf8(Long.toString(request.element)));
+    txn.edit(CollectionType.LIST, key).pushLast(Bytes.utf8(append.element()));
     txn.commit();
     txn.unlock();
-    group.watch.past(request);
+    group.machines.history.add(append, length);
   }
 }

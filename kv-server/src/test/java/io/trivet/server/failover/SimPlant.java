@@ -39,5 +39,9 @@ enum SimPlant {
   /// A clone reports a sync that it has not made (E10).
   SPLIT_NAMES_A_CLONE_THAT_HAS_NOT_SYNCED,
   /// A new primary serves before it has the reservations of its prepare records (T7).
-  TRANSACTION_IS_RESTORED_LATE
+  TRANSACTION_IS_RESTORED_LATE,
+  /// A new primary denies the forwarded writes that were applied, so they are resent (I28).
+  FORWARDED_WRITE_IS_REPEATED,
+  /// A primary executes two forwarded writes in the wrong order (I29).
+  FORWARDED_PIPELINE_IS_REORDERED
 }

@@ -1,65 +1,124 @@
 package io.trivet.server.failover;
 
+import static io.trivet.raft.agent.SimWorld.MS;
+
+import io.trivet.server.history.ListAccess;
+import io.trivet.server.history.RecordedTransaction.Result;
 import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Collectors;
 
-/// A request of a simulated client: appends a unique element to a list, or reads a list.
+/// A request of a simulated client, and what came of it: one RPUSH or LRANGE, or several in a
+/// MULTI.
 final class SimRequest {
-  final Bytes key;
-  final long element;
+  /// The reads have their elements once it is acknowledged.
+  final List<ListAccess> accesses;
 
-  /// Elements of that key that had been acknowledged when the request left.
-  final Set<Long> known;
+  /// The length of the list after each access, as the reply states it.
+  final int[] lengths;
 
-  /// Whether a standby may answer it.
-  final boolean isOfReader;
+  /// Whether a WATCH of its first key precedes its MULTI.
+  boolean watches;
 
-  private boolean isOver;
-  private boolean isRefused;
+  /// Whether it has written to several shards, and so may never be lost (T12).
+  boolean spansShards;
 
-  /// @param element 0 for a read
-  SimRequest(Bytes key, long element, Set<Long> known) {
-    this(key, element, known, false);
+  int connection;
+  long sentNs;
+  long invokedAt;
+  long completedAt;
+  Result result = Result.UNKNOWN;
+
+  /// The first error among its replies; empty if there is none.
+  String error = "";
+
+  /// Runs at the moment when the server sends the last reply.
+  Runnable whenAnswered = () -> {};
+
+  /// Whether it is answered, or its connection has ended.
+  boolean isOver;
+
+  SimRequest(List<ListAccess> accesses) {
+    this.accesses = new ArrayList<>(accesses);
+    this.lengths = new int[accesses.size()];
   }
 
-  private SimRequest(Bytes key, long element, Set<Long> known, boolean isOfReader) {
-    this.key = key;
-    this.element = element;
-    this.known = known;
-    this.isOfReader = isOfReader;
+  SimRequest(ListAccess access) {
+    this(List.of(access));
   }
 
-  /// A read that may be old.
-  static SimRequest ofReader(Bytes key) {
-    return new SimRequest(key, 0, Set.of(), true);
+  static ListAccess read(Bytes key) {
+    return new ListAccess.Read(key.toString(), List.of());
   }
 
-  boolean isWrite() {
-    return element != 0;
+  Bytes firstKey() {
+    return Bytes.utf8(accesses.getFirst().key());
   }
 
-  /// Whether the client need not wait any more.
-  boolean isOver() {
-    return isOver;
+  boolean isAcknowledged() {
+    return result == Result.ACKNOWLEDGED;
   }
 
-  /// Whether it was told that nothing happened.
-  boolean isRefused() {
-    return isRefused;
+  /// How many commands it has, and so how many replies.
+  int commands() {
+    return accesses.size() == 1 ? 1 : accesses.size() + (watches ? 3 : 2);
   }
 
-  void over() {
-    isOver = true;
+  void encode(StringBuilder out) {
+    if (accesses.size() > 1) {
+      if (watches) {
+        encode(out, "WATCH", accesses.getFirst().key());
+      }
+      encode(out, "MULTI");
+    }
+    for (ListAccess access : accesses) {
+      switch (access) {
+        case ListAccess.Append(String key, String element) -> encode(out, "RPUSH", key, element);
+        case ListAccess.Read(String key, _) -> encode(out, "LRANGE", key, "0", "-1");
+      }
+    }
+    if (accesses.size() > 1) {
+      encode(out, "EXEC");
+    }
   }
 
-  void refused() {
-    isOver = true;
-    isRefused = true;
+  static void encode(StringBuilder out, String... arguments) {
+    out.append('*').append(arguments.length).append("\r\n");
+    for (String argument : arguments) {
+      out.append('$').append(argument.length()).append("\r\n").append(argument).append("\r\n");
+    }
   }
 
-  /// What it asks for and what came of it.
-  ///
-  /// @param elements of the list, for a read
-  record Answer(SimRequest request, List<Long> elements) {}
+  /// Takes its last reply, which is no error.
+  void acknowledge(Object reply) {
+    List<?> replies = accesses.size() > 1 && reply instanceof List<?> all ? all : List.of(reply);
+    SimWatch.check(replies.size() == accesses.size(), "I29: %s is answered with %s", this, reply);
+    for (int i = 0; i < replies.size(); i++) {
+      ListAccess access = accesses.get(i);
+      switch (replies.get(i)) {
+        case Integer length when access instanceof ListAccess.Append -> lengths[i] = length;
+        case List<?> elements when access instanceof ListAccess.Read -> {
+          lengths[i] = elements.size();
+          accesses.set(
+              i, new ListAccess.Read(access.key(), Arrays.asList(elements.toArray(String[]::new))));
+        }
+        default -> throw new AssertionError("I29: " + this + " is answered with " + reply);
+      }
+    }
+    result = Result.ACKNOWLEDGED;
+  }
+
+  @Override
+  public String toString() {
+    return accesses.stream()
+        .map(access ->
+            access instanceof ListAccess.Append append
+                ? "RPUSH " + access.key() + " " + append.element()
+                : "LRANGE " + access.key())
+        .collect(
+            Collectors.joining(
+                ", ", "[connection " + connection + " at " + sentNs / MS + " ms: ", "]"));
+  }
 }

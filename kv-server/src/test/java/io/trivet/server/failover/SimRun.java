@@ -4,12 +4,22 @@ import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.member.SimStorage.ImageWanted;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The life of something on a machine, as a member of a group: what it meant to do does not happen
 /// once it has ended.
 final class SimRun {
+  /// The open connections of its event loops.
+  final Set<SimChannel> channels = new LinkedHashSet<>();
+
+  final SimAllocator allocator = new SimAllocator();
+
+  /// If set, runs what is given to an event loop at once; see [SimProcess#runBlocking].
+  @Nullable Runnable drainLoops;
+
   private final SimMachine machine;
   private final Runnable died;
   private final Consumer<ImageWanted> wantsImage;
@@ -77,6 +87,7 @@ final class SimRun {
 
   /// Does something now, on a thread.
   void on(@Nullable SimThread thread, Runnable task) {
+    machine.steps++;
     SimThread before = current;
     current = thread;
     try {

@@ -1,6 +1,9 @@
 package io.trivet.server.failover;
 
+import static io.trivet.raft.agent.SimWorld.MS;
+
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /// A thread of a simulated process: does what it is given in order, each a little later.
@@ -11,6 +14,7 @@ final class SimThread implements Executor {
   private final long rareNs;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private long busyUntilNs;
+  private int blocks;
 
   /// @param usesDisk whether it stands still while the disk does
   SimThread(SimRun run, boolean usesDisk, long usualNs, long rareNs) {
@@ -36,6 +40,12 @@ final class SimThread implements Executor {
     busyUntilNs = run.world().nowNs() + durationNs;
   }
 
+  /// Starts no task until a stage has completed.
+  void blockUntil(CompletionStage<?> stage) {
+    blocks++;
+    stage.whenComplete((_, _) -> blocks--);
+  }
+
   /// Whether it has nothing to do.
   boolean isIdle() {
     return tasks.isEmpty();
@@ -43,14 +53,25 @@ final class SimThread implements Executor {
 
   private void runNext() {
     long goesOnNs = usesDisk ? Math.max(busyUntilNs, run.machine().stalledUntilNs) : busyUntilNs;
-    long waitNs = goesOnNs - run.world().nowNs();
+    long waitNs = blocks > 0 ? MS : goesOnNs - run.world().nowNs();
     if (waitNs > 0) {
       run.later(waitNs, this::runNext);
       return;
     }
+    runOne();
+  }
+
+  /// Runs its next task now, if it has one.
+  boolean runOne() {
     Runnable task = tasks.poll();
     if (task != null) {
       run(task);
     }
+    return task != null;
+  }
+
+  /// Drops its tasks.
+  void clear() {
+    tasks.clear();
   }
 }

@@ -8,6 +8,7 @@ import io.trivet.raft.GroupConfig;
 import io.trivet.raft.LogPosition;
 import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.SimWorld;
+import io.trivet.server.history.RecordedTransaction;
 import io.trivet.storage.checkpoint.CheckpointReport;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.member.Storage;
@@ -18,43 +19,25 @@ import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Sees everything, and names what is broken by the invariant's number.
 final class SimWatch {
-  /// What was read of a list, and the sequence that it depended on.
-  private record Read(List<Long> elements, long needed) {
-    private static final Read NOTHING = new Read(List.of(), 0);
-  }
 
   private final SimulatedGroup group;
   private final SimWorld world;
   private final SimHistory history;
   private final Map<Integer, SimCopy> primaries = new HashMap<>();
   private final Map<SimCopy, ConfigVersion> nominations = new HashMap<>();
-  private final Map<Bytes, Set<Long>> acknowledged;
-  private final Map<Bytes, Set<Long>> appended;
-  private final Map<Long, Long> neededBy = new HashMap<>(); // sequences of acknowledged elements
-  private final Set<Long> lost; // acknowledged by a primary alone
-  private final Map<Bytes, Read> longestRead;
+
   private int servingEpoch;
   private long neededSequence;
   private long answers;
   private long trace = 17;
 
-  /// @param parent that of the shard which this one is split from, or null. What clients have seen
-  ///   of a list holds for whichever shard has it
-  SimWatch(SimulatedGroup group, @Nullable SimWatch parent) {
-    this.acknowledged = parent == null ? new TreeMap<>() : parent.acknowledged;
-    this.appended = parent == null ? new HashMap<>() : parent.appended;
-    this.lost = parent == null ? new HashSet<>() : parent.lost;
-    this.longestRead = parent == null ? new HashMap<>() : parent.longestRead;
+  SimWatch(SimulatedGroup group) {
     this.group = group;
     this.world = group.world;
     this.history = new SimHistory(group, this::lostBehind);
@@ -77,27 +60,16 @@ final class SimWatch {
 
   /// A number that is the same if the same happened.
   long trace() {
-    return trace;
+    return trace ^ group.network.trace();
   }
 
   int epoch() {
     return servingEpoch;
   }
 
-  /// The elements of a list whose appends were acknowledged.
-  Set<Long> acknowledged(Bytes key) {
-    return acknowledged.computeIfAbsent(key, _ -> new HashSet<>());
-  }
-
-  /// An append that was acknowledged before there was a group.
-  void past(SimRequest request) {
-    asked(request);
-    acknowledged(request.key).add(request.element);
-  }
-
-  /// A client asks for an append that may happen from now on.
-  void asked(SimRequest request) {
-    appended.computeIfAbsent(request.key, _ -> new HashSet<>()).add(request.element);
+  /// Changes whenever committed frames are lost.
+  int losses() {
+    return history.losses();
   }
 
   /// Looks at a process.
@@ -106,51 +78,40 @@ final class SimWatch {
     mix(history.trace());
     if (server.isServing()) {
       serves(server);
+      server.transactions.look();
       check(
-          !server.service().isPaused() || server.isHandingOver() || server.isRemovingStandby(),
+          !server.isPaused() || server.isHandingOver() || server.isRemovingStandby(),
           "I37: %s holds writes back for nothing",
           server);
     }
   }
 
-  /// An answer leaves a process.
-  void answered(SimServer server, SimRequest.Answer answer, long needed) {
+  /// A reply leaves a member's own port. The frames that it depends on are found by their content,
+  /// so the member's own bookkeeping is not trusted.
+  void answered(SimServer server, SimRequest request, boolean isOfReader) {
     look(server);
-    SimRequest request = answer.request();
-    request.over();
-    mix(request.element);
-    mix(needed);
-    if (!request.isOfReader) {
-      answeredAsPrimary(server, needed);
+    int epoch = server.storage().log().lastEpoch();
+    if (!isOfReader) {
+      check(server.isServing(), "I27: an answer of %s after the end of its tenure", server);
+      check(
+          epoch == servingEpoch,
+          "I22: %s answers in epoch %d, %d serves",
+          server,
+          epoch,
+          servingEpoch);
+      answers++;
     }
     if (history.isAstray(server)) {
-      return; // what it says will be lost, as the policy has it
+      request.result = RecordedTransaction.Result.UNKNOWN; // the policy lets it be lost
+      return;
+    }
+    long needed = request.accesses.stream().mapToLong(history::sequenceOf).max().orElseThrow();
+    if (needed > history.end() && server.copy().hasFailed()) {
+      return; // the observer cannot read its WAL
     }
     check(
-        needed <= history.end(),
-        "I21: %s answers with %d, committed is %d",
-        server,
-        needed,
-        history.end());
-    if (request.isWrite()) {
-      acknowledged(request.key).add(request.element);
-      neededBy.put(request.element, needed);
-    } else {
-      read(request, answer.elements(), needed);
-    }
-  }
-
-  private void answeredAsPrimary(SimServer server, long needed) {
-    int epoch = server.storage().log().lastEpoch();
-    check(server.isServing(), "I27: an answer of %s after the end of its tenure", server);
-    check(
-        epoch == servingEpoch,
-        "I22: %s answers in epoch %d, %d serves",
-        server,
-        epoch,
-        servingEpoch);
-    answers++;
-    if (!history.isAstray(server)) {
+        needed <= history.end(), "I21: %s answers %s with what is not committed", server, request);
+    if (!isOfReader) {
       isHeld(needed, epoch, server.storage().log().epochs().epochOf(needed));
       neededSequence = Math.max(neededSequence, needed);
     }
@@ -169,13 +130,6 @@ final class SimWatch {
   /// What a primary alone had acknowledged is lost.
   private void lostBehind(long sequence) {
     neededSequence = Math.min(neededSequence, sequence);
-    neededBy.forEach((element, needed) -> {
-      if (needed > sequence) {
-        lost.add(element);
-      }
-    });
-    acknowledged.values().forEach(elements -> elements.removeAll(lost));
-    longestRead.replaceAll((key, read) -> read.needed > sequence ? Read.NOTHING : read);
   }
 
   /// A node stands for a new epoch, on top of that configuration.
@@ -210,32 +164,19 @@ final class SimWatch {
   }
 
   /// At most one node answers at a time.
-  void only(List<SimServer> servers) {
-    long answering = servers.stream().filter(SimServer::mayAnswer).count();
+  void only(int answering) {
     check(answering < 2, "I22: %d nodes may answer", answering);
   }
 
-  /// In the end both copies are equal, and hold what was acknowledged, once, and nothing else that
-  /// nobody asked for.
+  /// In the end both copies are equal.
   void finished(SimServer one, SimServer other, List<Bytes> keys) throws IOException {
     for (Bytes key : keys) {
-      List<Long> elements = one.service().look(key);
       check(
-          elements.equals(other.service().look(key)),
+          one.keyspace().look(key).equals(other.keyspace().look(key)),
           "I16: %s and %s differ in %s",
           one,
           other,
           key);
-      Set<Long> distinct = new HashSet<>(elements);
-      check(distinct.size() == elements.size(), "I28: an element twice in %s: %s", key, elements);
-      for (Long element : acknowledged(key)) {
-        check(distinct.contains(element), "I7: acknowledged and lost in %s: %d", key, element);
-      }
-      check(
-          appended.getOrDefault(key, Set.of()).containsAll(distinct),
-          "an element of %s that nobody appended",
-          key);
-      isBeginning(longestRead.getOrDefault(key, Read.NOTHING).elements, elements, key);
     }
     for (int database = 0; database < SimulatedGroup.DATABASES; database++) {
       check(
@@ -256,8 +197,8 @@ final class SimWatch {
       KeyspaceCheck reader = new KeyspaceCheck(txn, storage.coldReader()::loadNow);
       found.add(reader.libraries(server.machine().wallMs()));
       for (int i = 0; i < SimulatedGroup.KEYS; i++) {
-        if (server.service().has(SimService.aside(i))) {
-          found.add(reader.read(database, SimService.aside(i), server.machine().wallMs()));
+        if (server.keyspace().has(SimKeyspace.aside(i))) {
+          found.add(reader.read(database, SimKeyspace.aside(i), server.machine().wallMs()));
         }
       }
     }
@@ -305,31 +246,6 @@ final class SimWatch {
   private static boolean wasRolledBack(SimCopy copy, int epoch, long sequence) {
     LogPosition end = copy.endBeforeRollback;
     return end != null && epoch <= end.epoch() && sequence <= end.sequence();
-  }
-
-  private void read(SimRequest request, List<Long> elements, long needed) {
-    Set<Long> missing = new HashSet<>(request.known);
-    elements.forEach(missing::remove); // removeAll would search the list for each
-    check(
-        lost.containsAll(missing),
-        "I22: a read of %s misses what was acknowledged before it",
-        request.key);
-    List<Long> longest = longestRead.getOrDefault(request.key, Read.NOTHING).elements;
-    if (elements.size() >= longest.size()) {
-      isBeginning(longest, elements, request.key);
-      longestRead.put(request.key, new Read(elements, needed));
-    } else {
-      isBeginning(elements, longest, request.key);
-    }
-  }
-
-  private static void isBeginning(List<Long> shorter, List<Long> longer, Bytes key) {
-    check(
-        longer.size() >= shorter.size() && longer.subList(0, shorter.size()).equals(shorter),
-        "I21: a read of %s that is no beginning of a later one: %s %s",
-        key,
-        shorter,
-        longer);
   }
 
   private void mix(long value) {

@@ -5,6 +5,7 @@ import static io.trivet.server.failover.SimWatch.check;
 
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.PeerVersions;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.raft.map.ClusterMap;
@@ -66,7 +67,7 @@ final class SimulatedCluster {
 
   private final ClusterMap first;
   private final List<SimNodePart> nodes;
-  private final Simulation simulation;
+  final Simulation simulation;
   private int lostDisks;
   private @Nullable SimSplits splits;
 
@@ -86,8 +87,7 @@ final class SimulatedCluster {
     for (MapShard shard : first.shards()) {
       add(shard, null);
     }
-    this.simulation =
-        new Simulation(machines, groups, _ -> new SimFollower(this, anyPort()), this::look);
+    this.simulation = new Simulation(machines, groups, this);
   }
 
   /// So many machines with two shards, at the newest peer version.
@@ -172,9 +172,23 @@ final class SimulatedCluster {
     return groups.indexOf(group) + 1;
   }
 
-  /// A node port, or one that a member may have.
-  int anyPort() {
-    return port(machines.any().index, world.random.nextInt(1 + groups.size()));
+  /// A port that a member may have.
+  int anyShardPort() {
+    return port(machines.any().index, 1 + world.random.nextInt(groups.size()));
+  }
+
+  static int nodePort(SimMachine machine) {
+    return port(machine.index, 0);
+  }
+
+  /// The group that has a key now. A split's child comes after its parent.
+  SimulatedGroup ownerOf(Bytes key) {
+    int slot = Slot.of(key.array());
+    int index = groups.size() - 1;
+    while (groups.get(index).isDormant() || !isIn(planned.get(index).range(), slot)) {
+      index--;
+    }
+    return groups.get(index);
   }
 
   private static int port(int node, int offset) {
@@ -308,6 +322,29 @@ final class SimulatedCluster {
     });
   }
 
+  /// Waits until every shard serves with all its copies, at the peer version of transactions.
+  void awaitRedundancy() {
+    simulation.await(
+        5 * MS,
+        SETTLES_WITHIN_NS,
+        () ->
+            keepers.newest().isElastic()
+                && groups.stream().allMatch(SimulatedCluster::isWhole)
+                && nodes.stream().allMatch(this::isUpToDate),
+        () -> "not all copies are in sync: " + this);
+  }
+
+  private static boolean isWhole(SimulatedGroup group) {
+    GroupConfig config = group.quorum.newest();
+    return group.isServed()
+        && config.peerVersion() >= PeerVersions.WITH_TRANSACTIONS
+        && group.holders().stream()
+            .allMatch(copy ->
+                copy.server() != null
+                    && config.vouchesFor(copy.member())
+                    && !copy.server().isHandingOver());
+  }
+
   /// Runs the history to its end.
   void run() throws IOException {
     changeOften();
@@ -385,7 +422,7 @@ final class SimulatedCluster {
     }
   }
 
-  private void look() {
+  void look() {
     if (splits != null) {
       splits.look();
     }
@@ -441,15 +478,33 @@ final class SimulatedCluster {
   }
 
   private void arrive(int port, SimulatedGroup group) {
-    SimFollower client = new SimFollower(this, port);
-    SimRequest request = group.read(0);
-    client.send(request);
+    SimRequest request = read(port, group);
+    if (request.error.startsWith("MOVED ")) {
+      request = read(SimClusterWatch.portOf(request.error), group);
+    }
+    check(request.isAcknowledged(), "a client of port %d gets '%s': %s", port, request.error, this);
+  }
+
+  private SimRequest read(int port, SimulatedGroup group) {
+    SimRequest request = new SimRequest(SimRequest.read(group.ownKeys().getFirst()));
+    send(port, request);
     simulation.await(
+        MS,
         ARRIVE_WITHIN_NS,
-        request::isOver,
+        () -> request.isOver,
         () -> "a client of port " + port + " is not answered: " + this);
-    check(!request.isRefused(), "a client of port %d is refused: %s", port, this);
-    check(client.steps() <= 1, "a client of port %d is sent on %d times", port, client.steps());
+    return request;
+  }
+
+  /// Sends one request, on a connection of its own.
+  void send(int port, SimRequest request) {
+    SimConnection connection = new SimConnection(machines, port, false);
+    request.whenAnswered =
+        () -> {
+          watch.answered(port, request);
+          connection.disconnect();
+        };
+    connection.send(List.of(request));
   }
 
   /// A member begins anew, and no other shard notices.

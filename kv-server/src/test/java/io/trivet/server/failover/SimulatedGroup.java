@@ -11,6 +11,9 @@ import io.trivet.raft.ShardState;
 import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.SimQuorum;
 import io.trivet.raft.agent.SimWorld;
+import io.trivet.raft.map.MemberRole;
+import io.trivet.server.cluster.host.MemberSpec;
+import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.storage.checkpoint.CheckpointOptions;
@@ -21,16 +24,16 @@ import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.member.SimStorage.ImageWanted;
 import io.trivet.storage.member.SimStore;
 import io.trivet.storage.member.StorageOptions;
+import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,18 +59,21 @@ final class SimulatedGroup {
   /// The rows of every image that was made for a transfer, by its id.
   final Map<Long, SimStore> imageRows = new HashMap<>();
 
-  /// Set before it starts, if it takes part in transactions across shards.
-  @Nullable SimLedgers ledgers;
+  /// Told when a primary has appended a frame of the commit protocol.
+  Consumer<SimCopy> onTransactionFrame = _ -> {};
+
+  /// How many prepare records its new primaries have found.
+  int recoveredPrepares;
 
   private final List<GroupMember> members;
   private final List<Bytes> keys;
   private final CommitPolicy policy;
   private final List<SimCopy> copies;
-  private final List<SimClient> clients;
+
   private final boolean isPolicyChanged;
   private final Set<AckLevel> levels = EnumSet.noneOf(AckLevel.class);
   private StorageOptions options;
-  private long number;
+
   private int images;
   private boolean hasAllTypes;
   private boolean transfersImages;
@@ -78,7 +84,7 @@ final class SimulatedGroup {
   /// @param members those that begin with data have its kind
   /// @param hosts the machines of the first of them, which have data or may get some
   /// @param keys of the lists that clients ask for
-  /// @param parent of a split's child, whose clients and lists it shares; else null
+  /// @param parent of a split's child, whose lists it shares; else null
   SimulatedGroup(
       String name,
       List<GroupMember> members,
@@ -96,9 +102,9 @@ final class SimulatedGroup {
     this.plant = plant;
     this.copies =
         IntStream.range(0, hosts.size()).mapToObj(i -> new SimCopy(this, hosts.get(i), i)).toList();
-    this.clients = parent == null ? new ArrayList<>() : parent.clients;
+
     this.isDormant = parent != null;
-    this.watch = new SimWatch(this, parent == null ? null : parent.watch);
+    this.watch = new SimWatch(this);
     this.quorum = new SimQuorum(world, this::sent);
     AckLevel level = world.chance(50) ? AckLevel.SYNCED : AckLevel.WRITTEN;
     this.policy = new CommitPolicy(WritePolicy.IN_SYNC, level, minInSync(15));
@@ -109,8 +115,7 @@ final class SimulatedGroup {
     }
   }
 
-  /// It also holds streams, fields that expire and libraries. Not every group does: the seeds that
-  /// convict rare bugs ([SimPlant#firstSeed]) are those of histories without. Before they start.
+  /// It also holds streams, fields that expire and libraries. Before they start.
   void useAllTypes() {
     hasAllTypes = true;
   }
@@ -166,7 +171,7 @@ final class SimulatedGroup {
   }
 
   /// The lists that are in its slots now.
-  private List<Bytes> ownKeys() {
+  List<Bytes> ownKeys() {
     ShardState shard = quorum.newest().shard();
     return keys.stream()
         .filter(key -> shard == null || shard.range().contains(Slot.of(key.array())))
@@ -178,25 +183,13 @@ final class SimulatedGroup {
     return images;
   }
 
-  /// Some clients come.
-  ///
-  /// @param way makes the way of one to who executes its requests
-  void serve(Supplier<SimWay> way) {
-    for (int i = 2 + world.random.nextInt(4); i > 0; i--) {
-      SimClient client = new SimClient(this, way.get(), world.between(4 * MS, 24 * MS));
-      clients.add(client);
-      client.ask();
-    }
-  }
-
-  /// The clients ask nothing, or go on.
+  /// The clients of all groups ask nothing, or go on.
   void holdClients(boolean areHeld) {
-    clients.forEach(client -> client.hold(areHeld));
+    machines.areClientsHeld = areHeld;
   }
 
-  /// I37: when the faults are over it serves again, and all copies are equal.
-  void recover(Simulation simulation) throws IOException {
-    holdClients(false); // a group that shares them may have recovered before
+  /// I37: when the faults are over it serves again, with all copies in sync.
+  void recover(Simulation simulation) {
     long before = watch.answers();
     simulation.runUntil(
         SERVES_WITHIN_NS, this, "nobody serves", () -> watch.answers() > before + 10);
@@ -205,11 +198,18 @@ final class SimulatedGroup {
         this,
         "the in-sync set is not full",
         () -> quorum.newest().inSync().size() == holders().size());
-    holdClients(true);
+  }
+
+  /// Once the clients are held, all copies become equal. Their lists end the history.
+  void compareCopies(Simulation simulation) throws IOException {
     simulation.runUntil(RESTS_WITHIN_NS, this, "the standby does not catch up", this::isAtRest);
     if (isHopeful()) {
       for (SimCopy copy : holders()) {
         watch.finished(running(holders().getFirst().index), running(copy.index), ownKeys());
+      }
+      // A transaction with a shard that is lost for good may keep an append from its list.
+      for (Bytes key : isResolved() ? ownKeys() : List.<Bytes>of()) {
+        machines.history.addFinal(key, running(holders().getFirst().index).keyspace().look(key));
       }
     }
   }
@@ -234,12 +234,6 @@ final class SimulatedGroup {
     return copies.stream().anyMatch(copy -> copy.server() != null && copy.server().mayAnswer());
   }
 
-  /// A request for a list that misses nothing acknowledged before.
-  SimRequest read(int index) {
-    Bytes key = ownKeys().get(index);
-    return new SimRequest(key, 0, Set.copyOf(watch.acknowledged(key)));
-  }
-
   /// All run, keep their roles, and have applied the same.
   private boolean isAtRest() {
     List<SimServer> all = copies.stream().map(SimCopy::server).filter(Objects::nonNull).toList();
@@ -258,23 +252,60 @@ final class SimulatedGroup {
         : 1;
   }
 
-  GroupSettings settings(SimCopy self) {
-    return settings(self.index);
+  /// What a member of a standalone group is made from.
+  MemberSpec specOf(SimCopy copy) {
+    return new MemberSpec(
+        0,
+        name,
+        0,
+        members.get(copy.index),
+        members,
+        GroupSettings.Bootstrap.GROUP,
+        copy.copyVersion,
+        Map.of(),
+        null,
+        MemberRole.COPY,
+        false);
   }
 
-  /// As the member at that place has them.
-  GroupSettings settings(int place) {
-    long copyVersion = place < copies.size() ? copies.get(place).copyVersion : 0;
-    return settings(members.get(place), members, GroupSettings.Bootstrap.GROUP, copyVersion);
+  /// The configuration of a member, with the policy that the group begins with.
+  Config configOf(SimProcess process, MemberSpec spec) {
+    return process.config.ofMember(
+        SimProcess.DIRECTORY,
+        spec.portOffset(),
+        spec.groupId(),
+        spec.members(),
+        Map.of(
+            "appendfsync",
+            policy.ackLevel() == AckLevel.SYNCED ? "always" : "everysec",
+            "min-in-sync",
+            Integer.toString(policy.minInSync())));
   }
 
-  /// As a host has them.
-  GroupSettings settings(
-      GroupMember self,
-      List<GroupMember> all,
-      GroupSettings.Bootstrap bootstrap,
-      long copyVersion) {
-    return new GroupSettings(name, self, all, policy, 250, 500, 300, bootstrap, copyVersion);
+  /// Has the primary make up to so many changes that no client reads.
+  void changeAside(int count) {
+    for (SimCopy copy : copies) {
+      SimServer server = copy.server();
+      if (server != null && server.isServing()) {
+        server.laterOnLoop(
+            world.delayNs(MS, 20 * MS),
+            () -> {
+              for (int i = world.random.nextInt(count); i >= 0 && !server.isGone(); i--) {
+                server.keyspace().changeAside();
+              }
+            });
+      }
+    }
+  }
+
+  /// Whether no copy has a record or a reservation of a transaction across shards.
+  boolean isResolved() {
+    return copies.stream()
+        .map(SimCopy::server)
+        .filter(Objects::nonNull)
+        .map(server -> server.storage().keyspace())
+        .allMatch(keyspace ->
+            TransactionRecords.count(keyspace) == 0 && keyspace.reservations().isEmpty());
   }
 
   CommitPolicy policy() {
@@ -321,10 +352,6 @@ final class SimulatedGroup {
     return keys.get(index);
   }
 
-  long nextNumber() {
-    return ++number;
-  }
-
   /// A copy wants the image of another. Where logs are pruned, or the other could not read its own,
   /// it starts anew with one, if the other is primary still. Elsewhere one may be wanted only
   /// because the checkpoint shows what a primary had committed alone, and an empty copy takes its
@@ -346,25 +373,23 @@ final class SimulatedGroup {
     }
   }
 
-  /// Looks at all that can be seen of it.
+  /// Looks at each member that may have changed since the last look.
   void look() {
-    List<SimServer> running = new ArrayList<>(2);
+    int answering = 0;
     for (SimCopy copy : copies) {
       SimServer server = copy.server();
-      if (server != null) {
-        lookAt(server, running);
+      long version = copy.machine.steps + watch.losses();
+      try {
+        if (server != null && version != copy.observedVersion) {
+          copy.observedVersion = version;
+          watch.look(server);
+        }
+        answering += server != null && server.mayAnswer() ? 1 : 0;
+      } catch (SimCrash e) {
+        machines.died(copy.machine); // in a call of the disk that was made for the observer
       }
     }
-    watch.only(running);
-  }
-
-  private void lookAt(SimServer server, List<SimServer> running) {
-    try {
-      watch.look(server);
-      running.add(server);
-    } catch (SimCrash e) {
-      machines.died(server.machine()); // in a call of the disk that was made for the observer
-    }
+    watch.only(answering);
   }
 
   private SimServer running(int index) {

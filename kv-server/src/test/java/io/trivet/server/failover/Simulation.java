@@ -11,35 +11,31 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// One history from one seed: machines with groups on them, clients, faults, and the quiet after
 /// them.
 final class Simulation {
   private static final int PORT = 7001;
   private static final long FAULTS_NS = 5_000 * MS;
+  private static final long ANSWERS_WITHIN_NS = 15_000 * MS;
 
   private final SimWorld world;
   private final SimMachines machines;
   private final List<SimulatedGroup> groups;
-  private final Function<SimulatedGroup, SimWay> ways;
-  private final Runnable look;
+  private final @Nullable SimulatedCluster cluster;
+  private final List<SimClient> clients = new ArrayList<>();
   private long faultsEndNs = FAULTS_NS;
 
-  /// @param ways makes the way of a client of a group
-  /// @param look looks at what is there beside the groups, after each event
+  /// @param cluster null for a standalone group
   Simulation(
-      SimMachines machines,
-      List<SimulatedGroup> groups,
-      Function<SimulatedGroup, SimWay> ways,
-      Runnable look) {
+      SimMachines machines, List<SimulatedGroup> groups, @Nullable SimulatedCluster cluster) {
     this.world = machines.world;
     this.machines = machines;
     this.groups = groups;
-    this.ways = ways;
-    this.look = look;
+    this.cluster = cluster;
   }
 
   /// Two machines with one group, whose voter is only in its quorum.
@@ -55,7 +51,7 @@ final class Simulation {
         IntStream.range(0, SimulatedGroup.KEYS).mapToObj(i -> Bytes.utf8("list:" + i)).toList();
     SimulatedGroup group =
         new SimulatedGroup("sim", members, machines, machines.all(), keys, plant, null);
-    return new Simulation(machines, List.of(group), SimWay::straight, () -> {});
+    return new Simulation(machines, List.of(group), null);
   }
 
   /// Three members, or as many as there are copies; the first have the copies.
@@ -64,7 +60,7 @@ final class Simulation {
     for (int i = 0; i < Math.max(3, copies); i++) {
       NodeAddress address = new NodeAddress("127.0.0.1", PORT + i);
       GroupMember.Kind kind = i < copies ? GroupMember.Kind.DATA : GroupMember.Kind.VOTER;
-      members.add(new GroupMember(new NodeId("n" + (i + 1)), kind, address, address));
+      members.add(new GroupMember(new NodeId("n" + (i + 1)), kind, address.above(1000), address));
     }
     return members;
   }
@@ -131,17 +127,19 @@ final class Simulation {
     thread.setUncaughtExceptionHandler((_, thrown) -> machines.thrown(thrown));
     try {
       begin();
-      groups.forEach(group -> group.serve(() -> ways.apply(group)));
+      groups.forEach(this::startClients);
       faults.tell();
       recover();
       quiet.tell();
       end();
+      machines.history.verify();
     } finally {
       thread.setUncaughtExceptionHandler(null);
     }
   }
 
-  /// The first start: now and then one machine is late, has data of before, or both.
+  /// The first start: now and then one machine is late, has data of before, or both. A history with
+  /// scripted faults has no late machine.
   private void begin() throws IOException {
     SimMachine machine = machines.any();
     boolean hasPast = machine.parts.size() == 1 && !group().isVolatile() && world.chance(15);
@@ -149,7 +147,7 @@ final class Simulation {
       SimPast.live(groups.getFirst(), machine.copies.getFirst());
     }
     long lateNs = 0;
-    if (world.chance(hasPast ? 60 : 20)) {
+    if (!machines.areFaultsOver() && world.chance(hasPast ? 60 : 20)) {
       lateNs = world.chance(50) ? world.between(MS, 2000 * MS) : world.between(MS, 13_000 * MS);
     }
     faultsEndNs += lateNs;
@@ -157,12 +155,36 @@ final class Simulation {
     machines.all().stream().filter(each -> !each.equals(machine)).forEach(machines::start);
   }
 
+  private void startClients(SimulatedGroup group) {
+    int count = 2 + world.random.nextInt(cluster == null ? 4 : 2);
+    for (int i = 0; i < count; i++) {
+      clients.add(
+          new SimClient(group, cluster, cluster != null && i > 0 && (i == 1 || world.chance(50))));
+      clients.getLast().run();
+    }
+  }
+
   private void recover() throws IOException {
+    machines.areClientsHeld = false;
+    groups.stream().filter(SimulatedGroup::isHopeful).forEach(group -> group.recover(this));
+    machines.areClientsHeld = true;
+    await(
+        ANSWERS_WITHIN_NS,
+        () -> hasLostShard() || clients.stream().noneMatch(SimClient::awaitsNodePort),
+        () -> "I37: a node port does not answer: " + clients + cluster);
+    await(
+        ANSWERS_WITHIN_NS,
+        () -> hasLostShard() || groups.stream().allMatch(SimulatedGroup::isResolved),
+        () -> "a transaction is never resolved: " + cluster);
     for (SimulatedGroup group : groups) {
       if (group.isHopeful()) {
-        group.recover(this);
+        group.compareCopies(this);
       }
     }
+  }
+
+  private boolean hasLostShard() {
+    return groups.stream().anyMatch(group -> !group.isDormant() && !group.isHopeful());
   }
 
   private void end() {
@@ -204,6 +226,8 @@ final class Simulation {
   private void look() {
     machines.look();
     groups.forEach(SimulatedGroup::look);
-    look.run();
+    if (cluster != null) {
+      cluster.look();
+    }
   }
 }

@@ -96,7 +96,7 @@ final class SlowApplierTest {
     long before = primary.committed();
     for (int ms = 0; ms < durationMs; ms += 2) {
       if (primary.storage().log().appendedSequence() - primary.committed() < IN_FLIGHT_BYTES) {
-        primary.laterOnLoop(0, () -> primary.service().appendAsRead("x".repeat(VALUE_BYTES)));
+        primary.laterOnLoop(0, () -> primary.keyspace().appendAsRead("x".repeat(VALUE_BYTES)));
       }
       scene.simulation.pass(2 * MS);
       assertThat(scene.config().inSync().size()).isEqualTo(scene.group.copies().size());

@@ -35,7 +35,7 @@ final class SlowLinkTest {
 
           for (int ms = 0; ms < 3_200; ms += 2) {
             if (sent.appendedSequence() - received.appendedSequence() < LAG_BYTES) {
-              primary.laterOnLoop(0, () -> primary.service().appendAsRead("x".repeat(4_000)));
+              primary.laterOnLoop(0, () -> primary.keyspace().appendAsRead("x".repeat(4_000)));
             }
             scene.simulation.pass(2 * MS);
           }

@@ -6,7 +6,6 @@ import io.trivet.server.view.ServingState;
 import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -47,9 +46,7 @@ final class StandbyAgeTest {
     primary.loop().hangUp();
     simulation.await(MS / 10, 100 * MS, primary::isGreeting, () -> "nobody joins " + primary);
     standby.machine().stalledUntilNs = standby.machine().world.nowNs() + 1_900 * MS;
-    SimRequest write = new SimRequest(group.key(0), group.nextNumber(), Set.of());
-    group.watch.asked(write);
-    primary.laterOnLoop(MS, () -> primary.execute(write));
+    primary.append();
     simulation.pass(1_800 * MS);
     SimWatch.check(ageMs(standby) >= 1_500, "%s says it is %d ms old", standby, ageMs(standby));
     simulation.await(5_000 * MS, () -> ageMs(standby) < 200, () -> standby + " stays old");

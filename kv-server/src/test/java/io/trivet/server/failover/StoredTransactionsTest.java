@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Transactions across two simulated groups, with the real storage, replication and primary role
+/// Transactions across two simulated shards, with the real storage, replication and primary role
 /// (T7, T9, T11, T12). No write but those of the commit protocol waits for an fsync.
 @ExtendWith(SimSeeds.class)
 final class StoredTransactionsTest {
@@ -37,7 +37,7 @@ final class StoredTransactionsTest {
   @Test
   void newPrimaryFinishesWhatItsPredecessorHasPrepared() {
     SimLedgers ledgers = failOverBeforeFinish(SimPlant.NONE, 0);
-    assertThat(ledgers.recoveredPrepares).isPositive();
+    assertThat(ledgers.recoveredPrepares()).isPositive();
     assertThat(ledgers.acknowledged()).isPositive();
   }
 
@@ -127,7 +127,7 @@ final class StoredTransactionsTest {
         new SimLedgers(seed, plant),
         seed,
         ledgers -> {
-          for (int i = 0; i < 20 && ledgers.recoveredPrepares == 0; i++) {
+          for (int i = 0; i < 20 && ledgers.recoveredPrepares() == 0; i++) {
             settle(ledgers, WritePolicy.IN_SYNC);
             ledgers.failAtFrame(FINISH, copy -> inject(ledgers, Fault.KILL, copy));
             ledgers.submit(1);
@@ -168,12 +168,10 @@ final class StoredTransactionsTest {
         StoredTransactionsTest.class,
         seed,
         () -> {
-          ledgers.simulation.runWith(
-              () -> {
-                faults.accept(ledgers);
-                settle(ledgers, WritePolicy.IN_SYNC);
-              },
-              ledgers::check);
+          ledgers.simulation.runWith(() -> {
+            faults.accept(ledgers);
+            settle(ledgers, WritePolicy.IN_SYNC);
+          });
           return ledgers;
         });
   }

@@ -42,7 +42,7 @@ final class VolatileGroupTest {
         scene -> {
           SimServer former = scene.primary();
           isolate(scene, former.copy(), 2_500 * MS);
-          former.laterOnLoop(0, former.service()::appendAsRead);
+          former.laterOnLoop(0, former.keyspace()::appendAsRead);
 
           scene.await("a full resync", () -> former.copy().images.installs == 1);
           scene.awaitAllInSync();
@@ -59,6 +59,11 @@ final class VolatileGroupTest {
           GroupLog log = server.storage().log();
           long limit = 8L * scene.group.storageOptions().log().ringBytes();
           standby.appliesFromNs = scene.group.world.nowNs() + 6_000 * MS;
+          SimServer primary = scene.primary();
+          for (int i = 0; i < 50; i++) {
+            primary.laterOnLoop(
+                i * 20 * MS, () -> primary.keyspace().appendAsRead("x".repeat(2_000)));
+          }
           scene.simulation.await(
               5_500 * MS,
               () -> log.appendedSequence() - server.shows() > limit,

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A whole cluster in one thread from a seed: what [WholeGroupTest] has, for each shard, and the
-/// real host, table, gossip and router that run the members and lead clients to them (E1, E7, E8,
-/// E12).
+/// real host, table, gossip and node port that run the members and lead clients to them (E1, E7,
+/// E8, E12).
 @ExtendWith(SimSeeds.class)
 final class WholeClusterTest {
   private static final TestSeeds SEEDS = TestSeeds.required(2);

@@ -4,6 +4,7 @@ import static io.trivet.raft.agent.SimWorld.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.testing.TestSeeds;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -11,9 +12,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A whole group in one thread from a seed: the real storage on disks in memory, the real link, the
-/// real parts of this package and the real agents, under a quorum as bad as it may be (I1, I2, I4,
-/// I5, I7, I9, I14, I16, I18, I21, I22, I24, I27, I28, I37).
+/// A whole group in one thread from a seed: real members on disks in memory, with pipelined RESP
+/// clients, under a quorum as bad as it may be (I1, I2, I4, I5, I7, I9, I14, I16, I18, I21, I22,
+/// I24, I27, I28, I37).
 @ExtendWith(SimSeeds.class)
 final class WholeGroupTest {
   private static final TestSeeds SEEDS = TestSeeds.required(8);
@@ -37,19 +38,26 @@ final class WholeGroupTest {
     LongStream seeds = SEEDS.oneIn(8).stream();
     long images = seeds.map(WholeGroupTest::runPruned).sum();
     System.out.printf("%,d images%n", images);
-    assertThat(TestSeeds.isReplay() || images > 0).isTrue();
+    assertThat(TestSeeds.isReplay() || images > 0 || someSeed(seed -> runPruned(seed) > 0))
+        .isTrue();
   }
 
   @Test
   void losesNothingWhereAppendfsyncChanges() {
     LongStream seeds = SEEDS.oneIn(8).stream();
     long changed = seeds.filter(WholeGroupTest::runWithLevels).count();
-    assertThat(TestSeeds.isReplay() || changed > 0).isTrue();
+    assertThat(TestSeeds.isReplay() || changed > 0 || someSeed(WholeGroupTest::runWithLevels))
+        .isTrue();
+  }
+
+  /// Any change of the request path changes the histories, so no one seed is sure to cover a case.
+  private static boolean someSeed(LongPredicate covers) {
+    return LongStream.range(1, 20).anyMatch(covers);
   }
 
   @Test
   void doesTheSameFromTheSameSeed() {
-    for (long seed = 0; seed < 3; seed++) {
+    for (long seed : SEEDS.oneIn(8)) {
       assertThat(run(seed, SimPlant.NONE).trace()).isEqualTo(run(seed, SimPlant.NONE).trace());
     }
   }
@@ -59,7 +67,7 @@ final class WholeGroupTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.MATCH_NONE,
-      names = "NONE|NODE_.*|MOVE_.*|SPLIT_.*|CORRUPTION_.*|READERS_.*|TRANSACTION_.*")
+      names = "NONE|NODE_.*|MOVE_.*|SPLIT_.*|CORRUPTION_.*|READERS_.*|TRANSACTION_.*|FORWARDED_.*")
   void isConvicted(SimPlant plant) {
     long first = Long.getLong("trivet.seed", 0);
     assertThat(SimSeeds.conviction(plant, first, SEEDS_TO_CONVICT, (bug, seed) -> run(seed, bug)))

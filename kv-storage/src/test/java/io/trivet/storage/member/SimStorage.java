@@ -3,6 +3,7 @@ package io.trivet.storage.member;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.memory.MemoryShare;
 import io.trivet.storage.replay.Recovery;
 import io.trivet.storage.replay.StartRoom;
 import io.trivet.storage.time.Clock;
@@ -58,18 +59,21 @@ public final class SimStorage {
       Runnable forgetIncoming)
       throws IOException {
     StorageSignals signals = new StorageSignals(listener);
-    Recovery recovery =
-        Recovery.run(
-            disk,
-            options.log(),
-            signals.watch(store.model()),
-            options.databases(),
-            options.encodingLimits(),
-            random::nextLong,
-            clock,
-            Runnable::run,
-            signals,
-            new StartRoom(options.memory().share(), options.maxMemoryBytes(), random));
+    Recovery recovery;
+    try (MemoryShare memory = options.memory().share()) {
+      recovery =
+          Recovery.run(
+              disk,
+              options.log(),
+              signals.watch(store.model()),
+              options.databases(),
+              options.encodingLimits(),
+              random::nextLong,
+              clock,
+              Runnable::run,
+              signals,
+              new StartRoom(memory, options.maxMemoryBytes(), random));
+    }
     if (recovery.isLogAnew()) {
       throw new AssertionError("the log begins anew behind what was lost of it");
     }
