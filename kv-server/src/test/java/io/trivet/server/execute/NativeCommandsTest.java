@@ -2,6 +2,7 @@ package io.trivet.server.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.node.AllCommands;
@@ -11,6 +12,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestDecoder;
 import io.trivet.server.resp.RequestLimits;
 import java.lang.foreign.Arena;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +64,32 @@ final class NativeCommandsTest {
       var _ = decoder.decode(arena.allocateFrom(encoded.toString()).address(), encoded.length());
 
       assertThat(effects(decoder.request())).isEqualTo(effects(Request.of(line.split(" "))));
+    }
+  }
+
+  /// The smallest object has 16 bytes. Only the growth of the reply buffer may allocate.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"*2\r\n$3\r\nGET\r\n$1\r\nk\r\n", "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n"})
+  void getAndSetAllocateNothing(String encoded) {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    int requests = 4000;
+    try (NodeFixture node = new NodeFixture(NativeCommands.bind(AllCommands.declared()));
+        Arena arena = Arena.ofConfined()) {
+      NodeClient client = node.connect();
+      client.ask("SET", "k", "v");
+      RequestDecoder decoder = new RequestDecoder(RequestLimits.DEFAULT);
+      var _ = decoder.decode(arena.allocateFrom(encoded).address(), encoded.length());
+      long leastBytes = Long.MAX_VALUE;
+      for (int round = 0; round < 3; round++) {
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = 0; i < requests; i++) {
+          var _ = node.dispatcher().dispatch(client, decoder.request());
+        }
+        leastBytes = Math.min(leastBytes, threads.getCurrentThreadAllocatedBytes() - before);
+        assertThat(client.ask("PING")).doesNotContain("-").hasSizeGreaterThan(5 * requests);
+      }
+      assertThat(leastBytes).isLessThan(4L * requests);
     }
   }
 
