@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param wholeBytes the largest result that a command builds in one transaction
 public record ChunkLimits(long wholeBytes) {
-  private static final int MAX_CHUNK_BYTES = 512 << 10;
+  /// The buffers of a larger chunk would be humongous objects in a small G1 heap.
+  private static final int MAX_CHUNK_BYTES = 240 << 10;
+
+  private static final long MAX_SENT_WHOLE_BYTES = 1 << 20;
   private static final long MAX_WHOLE_BYTES = 256L << 20;
 
   /// What an element takes on the heap beside its bytes while a result is built.
@@ -36,7 +39,7 @@ public record ChunkLimits(long wholeBytes) {
       return new ChunkLimits(configured);
     }
     long bytes = Math.min(Runtime.getRuntime().maxMemory() / 8, memoryBytes(server) / 4);
-    return new ChunkLimits(Math.clamp(bytes, MAX_CHUNK_BYTES, MAX_WHOLE_BYTES));
+    return new ChunkLimits(Math.clamp(bytes, MAX_SENT_WHOLE_BYTES, MAX_WHOLE_BYTES));
   }
 
   /// What a shard's keys and values may take.
@@ -45,7 +48,12 @@ public record ChunkLimits(long wholeBytes) {
     return limit > 0 ? limit : Long.MAX_VALUE;
   }
 
-  /// The size of a chunk. Smaller values travel whole.
+  /// Up to this size, sending the sources whole is faster than merging their chunks.
+  public long sentWholeBytes() {
+    return Math.min(wholeBytes, MAX_SENT_WHOLE_BYTES);
+  }
+
+  /// The size of a chunk. Smaller values are never staged.
   public int chunkBytes() {
     return (int) Math.min(wholeBytes, MAX_CHUNK_BYTES);
   }

@@ -397,8 +397,7 @@ public final class Dispatcher implements AutoCloseable {
         yield RequestState.AGAIN;
       }
       case Abort.SlotTaken _ -> awaitLongRun(client, spec);
-      case Abort.OtherShard _ ->
-          crossShard.start(client, batcher(client), spec, request, txn.random().seed());
+      case Abort.OtherShard _ -> crossShard.start(client, null, spec, request, txn.random().seed());
       case Abort.ReadOnly _ -> {
         refusals.refuseLate(session, spec);
         yield RequestState.DONE;

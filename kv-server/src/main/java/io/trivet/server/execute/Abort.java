@@ -26,7 +26,8 @@ public sealed interface Abort {
   /// A long script or walk holds a slot, or the turn that the request needs.
   record SlotTaken() implements Abort {}
 
-  /// A script needs a second shard, so the request must run as a transaction across shards.
+  /// A script needs a second shard, or a result is large, so the request must run as a transaction
+  /// across shards.
   record OtherShard() implements Abort {}
 
   /// The request writes, and the member may not write any more.

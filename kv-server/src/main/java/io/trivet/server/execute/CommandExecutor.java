@@ -2,6 +2,9 @@ package io.trivet.server.execute;
 
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ChunkLimits;
+import io.trivet.server.command.ChunkedCommand;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.ContainerHandler;
@@ -19,6 +22,7 @@ import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.route.CrossShardRules;
 import io.trivet.server.script.Script;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Session;
@@ -26,6 +30,7 @@ import io.trivet.server.tracking.Tracker;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ScanLimitException;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ValueType;
 import org.jspecify.annotations.Nullable;
 
 /// The only caller of handlers that use data (ADR 0108). Each method first applies the client's
@@ -149,6 +154,25 @@ public final class CommandExecutor {
       tracker.executes(CommandTraits.isTracked(call.spec()), txn);
     }
     load(txn, keys);
+    if (call.spec().handler() instanceof ChunkedHandler && needsChunks(txn, session, call)) {
+      throw RollbackException.forOtherShard();
+    }
+  }
+
+  /// Whether the request must restart as a coordinated transaction, which can stage a large result
+  /// (ADR 0115). Within a shard, values are renamed by reference, and a string must fit in memory
+  /// anyway.
+  private static boolean needsChunks(OwnedTxn txn, Session session, Call call) {
+    if (txn.isReadOnly()
+        || !(ChunkedHandler.describe(call) instanceof ChunkedCommand.Combination command)
+        || command.type() == ValueType.STRING) {
+      return false;
+    }
+    ChunkLimits limits = ChunkLimits.of(session.server());
+    return limits != null
+        && limits.areExceededBy(command, txn)
+        && QueueExecution.isRepeatable(session.transaction())
+        && CrossShardRules.mayRestartInOwnShard(session);
   }
 
   private static void apply(OwnedTxn txn, Caller caller, Call call) {

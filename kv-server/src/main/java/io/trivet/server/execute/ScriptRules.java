@@ -7,6 +7,7 @@ import io.trivet.server.command.LongWords;
 import io.trivet.server.command.Permissions;
 import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.command.RequestSize;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -179,8 +180,12 @@ final class ScriptRules {
       CommandSpec spec, Request request, ClusterAccess cluster) {
     CommandError beyondCluster = ClusterRules.refusalOfAnyShard(spec, request, cluster);
     boolean needsAllKeys = beyondCluster != null && spec.refusalInCluster(request) != null;
-    if (context.spansShards()) {
+    if (context.spansShards() && session.entrance().joinsSlots()) {
       return needsAllKeys ? null : beyondCluster;
+    }
+    if (context.spansShards() && ShardStrategy.usesAllShards(spec, request)) {
+      // It has restarted for a large result, and must not reach beyond the shard of its port.
+      throw RollbackException.withError(ErrorText.SCRIPT_ALL_SHARDS, spec.name());
     }
     if (needsAllKeys) {
       restartAcrossShards();

@@ -13,8 +13,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Connects the primary role to the transactions across shards (ADR 0093). Outside a cluster there
-/// are none, and every step is done at once.
+/// Connects the primary role to the transactions across shards (ADR 0093). Without a host, every
+/// step is done at once.
 ///
 /// Threads: [#start], [#open] and [#stop] on the group's; the rest on any.
 final class PrimaryTransactions {

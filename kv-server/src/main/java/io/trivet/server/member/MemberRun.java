@@ -18,6 +18,7 @@ import io.trivet.server.config.GroupOptions;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.Setting;
 import io.trivet.server.crossshard.call.CrossShardHome;
+import io.trivet.server.crossshard.host.HostedEpoch;
 import io.trivet.server.crossshard.host.TransactionHost;
 import io.trivet.server.dispatch.Dispatcher;
 import io.trivet.server.execute.ExecutionServices;
@@ -86,6 +87,10 @@ public final class MemberRun {
   private @Nullable GroupNode group;
   private @Nullable StandbyMetrics standbys;
   private @Nullable MemberBackups backups;
+
+  /// The commit protocol of a single node, once it has restored its reservations (T7).
+  private volatile @Nullable HostedEpoch ownEpoch;
+
   private volatile boolean hasLeft;
 
   private MemberRun(
@@ -254,6 +259,9 @@ public final class MemberRun {
         node.stop());
     if (data instanceof StoredData stored) {
       keyListeners.attach(stored.storage().keyspace(), services.clients().tracking(), config);
+      if (group == null) {
+        ownEpoch = HostedEpoch.openAlone(transactions(stored), services.access().background());
+      }
     }
     NodeMetrics.bind(metrics, services, config);
     data.bind(metrics, config);
@@ -307,7 +315,7 @@ public final class MemberRun {
   private GroupAccess alone() throws IOException {
     if (data instanceof StoredData stored) {
       stored.beginAlone(config);
-      stored.start(() -> !services.pause().holdsWrites(), live);
+      stored.start(() -> ownEpoch != null && !services.pause().holdsWrites(), live);
     }
     return plan.shard() == ClusterAccess.NO_SHARD ? new SingleNode() : new FormerMember();
   }
@@ -348,11 +356,8 @@ public final class MemberRun {
         transactions(stored));
   }
 
-  private @Nullable TransactionHost transactions(StoredData stored) {
-    ClusterAccess cluster = plan.cluster();
-    return cluster == null
-        ? null
-        : new MemberTransactions(node, listener, services, stored).host(cluster, config);
+  private TransactionHost transactions(StoredData stored) {
+    return new MemberTransactions(node, listener, services, stored).host(plan.cluster(), config);
   }
 
   private @Nullable CloneSource clones(StoredData stored) {
@@ -556,6 +561,10 @@ public final class MemberRun {
     }
     if (group != null) {
       group.close();
+    }
+    HostedEpoch ended = ownEpoch;
+    if (ended != null) {
+      ended.closeAlone();
     }
     keyListeners.endTenure();
     listener.releaseLoops();

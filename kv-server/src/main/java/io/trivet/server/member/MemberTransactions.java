@@ -12,23 +12,31 @@ import io.trivet.server.crossshard.host.RunningShard;
 import io.trivet.server.crossshard.host.TransactionHost;
 import io.trivet.server.crossshard.protocol.ShardBranches;
 import io.trivet.server.crossshard.strategy.LibraryRepair;
+import io.trivet.server.crossshard.transport.NoPeers;
 import io.trivet.server.failover.Interceptor;
 import io.trivet.server.net.Listener;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.log.LogFailedException;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Connects a copy of a shard to the transactions across shards (ADR 0096).
 record MemberTransactions(Node node, Listener listener, Services services, StoredData data) {
 
   /// Chooses the event loop that runs the member's commit protocol.
-  TransactionHost host(ClusterAccess cluster, Config config) {
+  ///
+  /// @param cluster null for a single node or a standalone group, which coordinates only large
+  ///   results (ADR 0115)
+  TransactionHost host(@Nullable ClusterAccess cluster, Config config) {
+    if (cluster == null) {
+      node.runningShards().connect(NoPeers::new);
+    }
     EventLoop loop = node.loops().next();
     Interceptor parts = node.runtime().interceptor();
     return new TransactionHost(
-        cluster.shard(),
-        () -> slotsInMap(cluster),
+        cluster == null ? ClusterAccess.NO_SHARD : cluster.shard(),
+        () -> cluster == null ? new SlotRange(0, SlotRange.SLOTS - 1) : slotsInMap(cluster),
         node.runningShards(),
         loop,
         data.storage(),
@@ -56,7 +64,10 @@ record MemberTransactions(Node node, Listener listener, Services services, Store
 
   private void repairLibraries(RunningShard shard, int forcedEpoch) {
     Keyspace keyspace = data.storage().keyspace();
-    if (forcedEpoch != 0 && keyspace.isVolatile() && !keyspace.hasOlderPeers()) {
+    if (forcedEpoch != 0
+        && shard.shard() != ClusterAccess.NO_SHARD
+        && keyspace.isVolatile()
+        && !keyspace.hasOlderPeers()) {
       new LibraryRepair(
               shard.shard(),
               forcedEpoch == shard.epoch(),

@@ -149,6 +149,7 @@ public final class Services implements AutoCloseable {
             node.conversions().apply(config),
             group,
             cluster,
+            node.runningShards(),
             data.debugging());
     stopSweeps = node.runtime().repeat("clients", SWEEP_MS, () -> sweep(made));
     access = made;

@@ -11,6 +11,7 @@ import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.command.ScanHandler;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.crossshard.host.RunningShard;
+import io.trivet.server.crossshard.host.RunningShards;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.KeySlot;
 import io.trivet.server.session.Session;
@@ -31,10 +32,12 @@ import org.jspecify.annotations.Nullable;
 public final class CrossShardRules {
   private CrossShardRules() {}
 
-  /// The session's member as a coordinator; null unless it is a shard's primary.
+  /// The session's member as a coordinator; null unless it is a primary.
   public static @Nullable RunningShard homeOf(Session session) {
     ClusterAccess cluster = session.server().cluster();
-    return cluster == null ? null : cluster.runningShards().find(session.member().shard());
+    RunningShards shards =
+        cluster == null ? session.server().runningShards() : cluster.runningShards();
+    return shards.find(session.member().shard());
   }
 
   /// The epoch of [#homeOf]; 0 if there is none.
@@ -54,6 +57,17 @@ public final class CrossShardRules {
   /// Whether the session's script, or the EXEC that runs it, may start again as such a transaction.
   public static boolean mayRestartAcrossShards(Session session) {
     return applyTo(session) && isSupported(session.transaction());
+  }
+
+  /// Whether the session's request may start again as a transaction of its own shard alone (ADR
+  /// 0115). On a shard port, a queued FLUSHALL or KEYS would otherwise reach the other shards.
+  public static boolean mayRestartInOwnShard(Session session) {
+    return homeOf(session) != null
+        && isSupported(session.transaction())
+        && (session.server().cluster() == null
+            || applyTo(session)
+            || session.transaction().queued().stream()
+                .noneMatch(each -> ShardStrategy.usesAllShards(each.spec(), each.request())));
   }
 
   /// Whether a command may take part in such a transaction.

@@ -2,6 +2,7 @@ package io.trivet.server.session;
 
 import io.trivet.server.acl.AccessControl;
 import io.trivet.server.config.Config;
+import io.trivet.server.crossshard.host.RunningShards;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.script.Scripts;
 import io.trivet.server.view.BackupControl;
@@ -46,6 +47,7 @@ public record ServerParts(
     ConversionControl conversions,
     GroupAccess group,
     @Nullable ClusterAccess cluster,
+    RunningShards runningShards,
     DebugControl debugging)
     implements ServerAccess {
 
@@ -72,6 +74,7 @@ public record ServerParts(
         server.conversions(),
         server.group(),
         server.cluster(),
+        server.runningShards(),
         server.debugging());
   }
 }

@@ -2,6 +2,7 @@ package io.trivet.server.view;
 
 import io.trivet.server.acl.AccessControl;
 import io.trivet.server.config.Config;
+import io.trivet.server.crossshard.host.RunningShards;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.script.Scripts;
 import io.trivet.storage.time.Clock;
@@ -69,6 +70,9 @@ public interface ServerAccess {
 
   /// The cluster; null for a node without one.
   @Nullable ClusterAccess cluster();
+
+  /// The commit protocols of the primaries on this node. Without a cluster, there is only shard 0.
+  RunningShards runningShards();
 
   /// What Redis calls the mode of this server.
   default String redisMode() {

@@ -19,6 +19,7 @@ import io.trivet.server.config.ObservabilityOptions;
 import io.trivet.server.crossshard.branch.KeyspaceBranches;
 import io.trivet.server.crossshard.call.CrossShardHome;
 import io.trivet.server.crossshard.host.FrameRunner;
+import io.trivet.server.crossshard.host.RunningShards;
 import io.trivet.server.crossshard.protocol.RequestMemory;
 import io.trivet.server.crossshard.protocol.ShardBranches;
 import io.trivet.server.dispatch.CommandRecorder;
@@ -226,6 +227,7 @@ public final class NodeFixture implements AutoCloseable {
             new Conversions(config, users),
             group,
             cluster,
+            new RunningShards(),
             new FakeDebug(clock));
     shared = shared(table, pause, recorder);
     dispatcher = new Dispatcher(shared, home, new OwnedTxn(keyspace, log.appender()));

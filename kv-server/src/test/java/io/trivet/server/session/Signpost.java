@@ -10,6 +10,7 @@ import io.trivet.server.commit.ReplyGate;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.crossshard.host.RunningShards;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -79,6 +80,7 @@ public final class Signpost {
             unasked(),
             group,
             cluster,
+            new RunningShards(),
             unasked());
     CommitWatermark watermark = new CommitWatermark(0, ReleasePermit.ALWAYS);
     this.session =

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Use: [#add] the sources one after another, then call [#next] until it [#isDone].
 public final class MergeJoin implements AutoCloseable {
   /// Each of its two sorts takes the memory of so many chunks.
-  public static final int SORT_CHUNKS = 8;
+  public static final int SORT_CHUNKS = 16;
 
   /// What a command makes of one member or block.
   @FunctionalInterface

@@ -274,8 +274,14 @@ final class CrossShardCall {
     }
   }
 
+  /// Whether a request that has lost its home goes back to the router, instead of failing with
+  /// CLUSTERDOWN.
+  static boolean isRoutedAgain(Session session) {
+    return session.isOnOwnPort() || session.server().cluster() == null;
+  }
+
   private void reroute(Request rest) {
-    if (session.isOnOwnPort()) {
+    if (isRoutedAgain(session)) {
       client.routeAgain(rest);
     } else {
       refusals.refuse(session, spec, new CommandError(ErrorText.CLUSTER_DOWN));

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// Threads: that event loop. Bounded by the clients, each of which has at most one.
 public final class CrossShardCalls {
   /// The objects that parsing and planning make of each command, argument and key.
-  private static final int COMMAND_BYTES = 512;
+  private static final int COMMAND_BYTES = 896;
 
   private static final int WORD_BYTES = 32;
-  private static final int KEY_BYTES = 160;
+  private static final int KEY_BYTES = 256;
 
   /// The request itself, and its parts for each shard.
   private static final int COPIES = 2;
@@ -76,7 +76,7 @@ public final class CrossShardCalls {
       long seed,
       boolean mayWait) {
     RunningShard home = CrossShardRules.homeOf(client.session());
-    if (home == null && client.session().isOnOwnPort()) {
+    if (home == null && CrossShardCall.isRoutedAgain(client.session())) {
       client.routeAgain(request.copy()); // the member has just stepped down
       return RequestState.WAITING;
     }

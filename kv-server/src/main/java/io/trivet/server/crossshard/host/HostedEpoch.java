@@ -8,14 +8,19 @@ import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.server.commit.WriteStalls;
 import io.trivet.server.crossshard.protocol.MalformedTransactionException;
+import io.trivet.server.crossshard.protocol.RecordCodec;
 import io.trivet.server.crossshard.protocol.ShardEnvironment;
 import io.trivet.server.crossshard.protocol.ShardTransactions;
 import io.trivet.server.crossshard.protocol.Transport;
 import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -35,10 +40,13 @@ import org.slf4j.LoggerFactory;
 /// 3. [#stop] ends both when the primary steps down.
 /// 4. [#release] frees the reservations, once nothing can write any more (T3).
 ///
-/// Threads: any; no method blocks. The work is done on the shard's thread, in the order of the
-/// calls.
+/// Threads: any; only [#openAlone] blocks. The work is done on the shard's thread, in the order of
+/// the calls.
 public final class HostedEpoch {
   private static final Logger LOG = LoggerFactory.getLogger(HostedEpoch.class);
+
+  /// The shard number of a single node or a standalone group.
+  private static final int STANDALONE = 0;
 
   private static final long DRAIN_POLL_NS = MILLISECONDS.toNanos(1);
   private static final long NO_MEMORY_RETRY_NS = MILLISECONDS.toNanos(1_000);
@@ -60,20 +68,22 @@ public final class HostedEpoch {
   private HostedEpoch(
       TransactionHost host,
       Function<RunningShard, Transport> transports,
-      GroupConfig appointed,
+      int epoch,
+      int forcedEpoch,
+      @Nullable ShardState state,
       LongConsumer requestDurable,
       LongSupplier standbysApplied) {
-    ShardState state = appointed.shard();
+
     SlotRange slots = state == null ? host.slotsInMap().get() : state.range();
     this.host = host;
     this.transports = transports;
     this.thread = new LoopScheduler(host.loop(), host.clock());
-    this.shard = new RunningShard(host.shard(), appointed.epoch(), slots, host.loop());
-    this.forcedEpoch = mayHaveLostRecords(host, appointed) ? appointed.forcedEpoch() : 0;
+    this.shard = new RunningShard(host.shard(), epoch, slots, host.loop());
+    this.forcedEpoch = forcedEpoch;
     this.appender =
         new FrameAppender(
             host.shard(),
-            appointed.epoch(),
+            epoch,
             host.storage(),
             host.frames(),
             thread,
@@ -101,7 +111,47 @@ public final class HostedEpoch {
     Function<RunningShard, Transport> transports = host.registry().transports();
     return transports == null
         ? null
-        : new HostedEpoch(host, transports, appointed, requestDurable, standbysApplied);
+        : new HostedEpoch(
+            host,
+            transports,
+            appointed.epoch(),
+            mayHaveLostRecords(host, appointed) ? appointed.forcedEpoch() : 0,
+            appointed.shard(),
+            requestDurable,
+            standbysApplied);
+  }
+
+  /// Starts and opens the epoch of a single node, which lasts until [#closeAlone].
+  ///
+  /// @param disk may wait for the disk
+  /// @throws IOException if the records are unreadable
+  public static HostedEpoch openAlone(TransactionHost host, Executor disk) throws IOException {
+    HostedEpoch alone =
+        new HostedEpoch(
+            host,
+            Objects.requireNonNull(host.registry().transports()),
+            host.storage().keyspace().epoch(),
+            0,
+            null,
+            _ -> {},
+            () -> Long.MAX_VALUE);
+    CompletableFuture<@Nullable Throwable> started = new CompletableFuture<>();
+    alone.start(disk, () -> started.complete(null), started::complete);
+    Throwable failure = started.join();
+    if (failure != null) {
+      throw new IOException(
+          "cannot read the transaction records: " + failure.getMessage(), failure);
+    }
+    alone.open();
+    return alone;
+  }
+
+  /// Ends the epoch of a single node that shuts down. All keys stay reserved, because housekeeping
+  /// still runs and must not touch those of a partly applied draft (T3).
+  public void closeAlone() {
+    var _ = host.storage().keyspace().reservations().restore(Claims.ofShard(LockMode.EXCLUSIVE));
+    stop();
+    release();
   }
 
   /// Starts the protocol from the stored records. The whole WAL must be applied and committed.
@@ -154,7 +204,7 @@ public final class HostedEpoch {
       return;
     }
     try {
-      shard.start(environment(records));
+      shard.start(environment(host.shard() == STANDALONE ? ownRecords(records) : records));
     } catch (MalformedTransactionException e) {
       failed.accept(e);
       return;
@@ -167,6 +217,17 @@ public final class HostedEpoch {
       waits.whenDurable(host.storage().log().appendedSequence(), () -> {});
     }
     started.run();
+  }
+
+  /// Data that comes from a cluster may have records whose other shards do not exist here.
+  private static List<Bytes> ownRecords(List<Bytes> records) throws MalformedTransactionException {
+    List<Bytes> own = new ArrayList<>();
+    for (Bytes record : records) {
+      if (RecordCodec.decode(record).attempt().home() == STANDALONE) {
+        own.add(record);
+      }
+    }
+    return own;
   }
 
   private ShardEnvironment environment(List<Bytes> records) {

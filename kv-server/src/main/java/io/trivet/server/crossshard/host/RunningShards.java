@@ -16,8 +16,8 @@ public final class RunningShards {
   private final TransactionMonitor monitor = new TransactionMonitor();
   private volatile @Nullable Function<RunningShard, Transport> transports;
 
-  /// Sets how shards reach each other, before any member starts. Without this call, as outside a
-  /// cluster, no primary runs the protocol.
+  /// Sets how shards reach each other, before any member starts. Without this call, no primary runs
+  /// the protocol.
   ///
   /// @param factory called on the shard's thread, once per epoch and just before the start
   public void connect(Function<RunningShard, Transport> factory) {

@@ -75,7 +75,7 @@ final class Chunking {
   static @Nullable Plan plan(Planner planner, Call call, long movedBytes) {
     ChunkLimits limits = planner.home().chunkLimits().get();
     ChunkedCommand command = limits == null ? null : ChunkedHandler.describe(call);
-    if (limits == null || command == null || movedBytes <= limits.chunkBytes()) {
+    if (limits == null || command == null || movedBytes <= limits.sentWholeBytes()) {
       return null;
     }
     if (command.output() instanceof Store(DatabaseKey target, _)) {
