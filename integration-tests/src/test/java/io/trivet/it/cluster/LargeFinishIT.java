@@ -7,6 +7,7 @@ import io.trivet.it.group.Patience;
 import io.trivet.it.process.KvCommand;
 import io.trivet.it.process.NodeProcess;
 import io.trivet.it.wire.Wire;
+import io.trivet.it.wire.WireReply;
 import io.trivet.raft.PeerVersions;
 import java.io.IOException;
 import java.net.URI;
@@ -25,12 +26,10 @@ final class LargeFinishIT {
   private static final int KEYS = 40;
   private static final int VALUE_BYTES = 2_000_000;
 
-  /// Replies differ from key to key, so that b8b2bd16 does not run many of these commands at once.
   private static final String APPEND =
       """
       for i = 1, ARGV[1] do
         redis.call('APPEND', '{a}' .. i, 'y')
-        redis.call('ECHO', redis.call('GETRANGE', '{a}' .. i, 0, i))
       end
       return redis.call('INCR', KEYS[1]) + redis.call('INCR', '{c}runs')
       """;
@@ -64,6 +63,27 @@ final class LargeFinishIT {
   }
 
   @Test
+  @Tag("servers")
+  void aSingleNodeRunsTheScriptAndAnExecAndContinuesAfterACrash() throws IOException {
+    cluster.launchSingle(1);
+    fill();
+    assertThat(append("runs")).isEqualTo("2");
+    assertAppended(1);
+    try (Wire wire = cluster.connect(1)) {
+      wire.call("MULTI");
+      for (int i = 1; i <= KEYS; i++) {
+        wire.call("APPEND", "{a}" + i, "z");
+      }
+      wire.call("INCR", "{c}runs");
+      WireReply reply = wire.call("EXEC");
+      assertThat(reply.isError()).as("%s", reply).isFalse();
+    }
+    cluster.kill(1);
+    cluster.launchSingle(1);
+    assertAppended(2);
+  }
+
+  @Test
   @Tag("upgrade")
   void aShardThatTheReleaseLeftStuckIsReportedAndFinishesAtPeerVersion4() throws IOException {
     String released = System.getProperty("trivet.released.b8b2bd16", "");
@@ -73,7 +93,14 @@ final class LargeFinishIT {
             List.of("env", "KV_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Xmx256m", released, "server"))
         .create();
     fill();
-    assertThat(append("{b}runs")).isEqualTo("2");
+    // The release runs a function's commands one by one, but refuses a script's predicted batch.
+    cluster.served(
+        1,
+        "FUNCTION",
+        "LOAD",
+        "REPLACE",
+        "#!lua name=lib\nredis.register_function('f', function(KEYS, ARGV) " + APPEND + " end)");
+    assertThat(cluster.served(1, "FCALL", "f", "1", "{b}runs", "" + KEYS).text()).isEqualTo("2");
     Patience.until(cluster::logs, () -> cluster.logs().contains("cannot load the keys"));
 
     cluster.kill(1, 2, 3);

@@ -39,6 +39,8 @@ final class ColdWaits {
     private boolean foundNoRoom;
     private boolean needsWorker;
     private boolean hasMissed;
+    private boolean mayRestart;
+    private boolean needsDraft;
     private long seed;
     private @Nullable IOException failure;
 
@@ -48,6 +50,7 @@ final class ColdWaits {
   }
 
   private final ColdLoader loader;
+  private final MemoryRoom room;
   private final Residence residence;
   private final ReadAhead readAhead;
   private final IdentityHashMap<Client, Wait> waits = new IdentityHashMap<>();
@@ -60,6 +63,7 @@ final class ColdWaits {
     this.lastSeed = draws.nextLong();
     this.readAhead = new ReadAhead(room, residence);
     this.loader = loader;
+    this.room = room;
     this.residence = residence;
   }
 
@@ -72,10 +76,12 @@ final class ColdWaits {
   /// Loads keys, after which the client is resumed; or resumes it at once if it [#needsWorker].
   ///
   /// @param mayMove whether a worker can execute the request
+  /// @param mayRestart see [DraftRestart#isPossible]
   /// @return false if they were loaded too often already: nothing follows
-  boolean load(Client client, ColdMissException miss, boolean mayMove) {
+  boolean load(Client client, ColdMissException miss, boolean mayMove, boolean mayRestart) {
     Wait wait = waitOf(client);
     wait.hasMissed = true;
+    wait.mayRestart = mayRestart;
     wait.seed = draws.seed();
     if (!wait.reads.add(miss)) {
       return false;
@@ -111,6 +117,12 @@ final class ColdWaits {
   boolean needsWorker(Client client) {
     Wait wait = waits.isEmpty() ? null : waits.get(client);
     return wait != null && wait.needsWorker;
+  }
+
+  /// Whether the request that the client gives now must take the [DraftRestart].
+  boolean needsDraft(Client client) {
+    Wait wait = waits.isEmpty() ? null : waits.get(client);
+    return wait != null && wait.needsDraft;
   }
 
   /// Counts an aborted attempt of the client's request, and returns what follows from it.
@@ -168,6 +180,12 @@ final class ColdWaits {
   private void resume(Client client, Wait wait, @Nullable IOException failure) {
     if (waits.get(client) != wait) {
       return; // the client is gone
+    }
+    if (wait.mayRestart && DraftRestart.lacksMemory(failure)) {
+      wait.needsDraft = true;
+      wait.reads.end();
+      room.await(0, false, resumption(client)); // or it would find memory full of what it has read
+      return;
     }
     wait.isPending = false;
     wait.failure = failure;

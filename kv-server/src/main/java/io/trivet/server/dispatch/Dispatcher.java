@@ -357,7 +357,10 @@ public final class Dispatcher implements AutoCloseable {
     coldWaits.seedDraws(client);
     RequestState outcome;
     try {
-      outcome = run(client, spec, request);
+      outcome =
+          coldWaits.needsDraft(client)
+              ? aborted(client, spec, request, new Abort.OtherShard())
+              : run(client, spec, request);
     } catch (RuntimeException e) {
       Abort abort = Abort.of(e, spec);
       outcome = aborted(client, spec, request, abort);
@@ -413,7 +416,11 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   private RequestState load(RoutedClient client, CommandSpec spec, ColdMissException miss) {
-    if (coldWaits.load(client, miss, mayMoveToWorker(spec))) {
+    if (coldWaits.load(
+        client,
+        miss,
+        mayMoveToWorker(spec),
+        DraftRestart.isPossible(client.session(), spec, txn.keyspace()))) {
       return RequestState.AGAIN;
     }
     refusals.refuse(client.session(), spec, new CommandError(ErrorText.COLD_KEYS_DO_NOT_STAY));

@@ -231,6 +231,9 @@ final class ScriptExecution {
       if (attemptsLeft.decrementAndGet() > 0) {
         throw miss;
       }
+      if (DraftRestart.isPossible(attempt.session(), spec, attempt.txn().keyspace())) {
+        throw RollbackException.forOtherShard();
+      }
       return ErrorReplies.rolledBack(spec, new CommandError(ErrorText.OUT_OF_MEMORY));
     }
   }

@@ -229,10 +229,14 @@ final class WorkerExecution {
 
   /// Starts a load or a wait for memory, and waits for its end; returns its error, or null.
   private static @Nullable CommandError await(Consumer<ColdLoader.Completion> start) {
+    IOException failure = awaitEnd(start);
+    return failure == null ? null : ErrorReplies.coldRead(failure);
+  }
+
+  private static @Nullable IOException awaitEnd(Consumer<ColdLoader.Completion> start) {
     CompletableFuture<@Nullable IOException> end = new CompletableFuture<>();
     start.accept(end::complete);
-    IOException failure = end.join();
-    return failure == null ? null : ErrorReplies.coldRead(failure);
+    return end.join();
   }
 
   /// The attempts of one job on a worker, which waits between them.
@@ -313,7 +317,14 @@ final class WorkerExecution {
         reads.end();
         return null;
       }
-      return await(done -> services.coldLoader().load(miss.keys(), done));
+      IOException failure = awaitEnd(done -> services.coldLoader().load(miss.keys(), done));
+      if (DraftRestart.lacksMemory(failure)
+          && DraftRestart.isPossible(job.client.session(), job.spec, runner.txn().keyspace())) {
+        reads.end();
+        needsOtherShard = true;
+        var _ = awaitEnd(done -> services.memoryRoom().await(0, false, done));
+      }
+      return failure == null ? null : ErrorReplies.coldRead(failure);
     }
 
     /// Returns why the job is given up, or null if it can run again.

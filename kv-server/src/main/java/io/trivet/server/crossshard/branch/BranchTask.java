@@ -239,7 +239,7 @@ final class BranchTask {
   private void startDivided() {
     reads.end();
     policy = RetryPolicy.INITIAL;
-    start();
+    branches.services.memoryRoom().await(0, false, _ -> waited(null)); // memory may be full of them
   }
 
   private void awaitLongRun() {

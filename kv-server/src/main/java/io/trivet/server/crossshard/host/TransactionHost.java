@@ -38,34 +38,6 @@ public record TransactionHost(
   private static final long MAX_EXECUTION_MS = 30_000;
   private static final long MAX_BYTES = 256L << 20;
 
-  /// A host whose waits are not monitored.
-  public TransactionHost(
-      int shard,
-      Supplier<SlotRange> slotsInMap,
-      RunningShards registry,
-      EventLoop loop,
-      Storage storage,
-      ReplyGate gate,
-      FrameRunner frames,
-      Function<RunningShard, ShardBranches> branches,
-      LongSupplier timeoutMs,
-      Clock clock,
-      RandomGenerator random) {
-    this(
-        shard,
-        slotsInMap,
-        registry,
-        loop,
-        storage,
-        gate,
-        new WriteStalls(clock::monotonicNs),
-        frames,
-        branches,
-        timeoutMs,
-        clock,
-        random);
-  }
-
   /// Half a frame leaves room for the rest of a record, and for a draft that grows when it is
   /// applied.
   TransactionLimits limits() {
