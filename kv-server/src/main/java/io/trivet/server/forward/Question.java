@@ -1,5 +1,8 @@
 package io.trivet.server.forward;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
@@ -17,8 +20,7 @@ final class Question implements Parcel.Receiver {
   private final Object client;
   private final boolean isWrite;
   private final Consumer<WholeReply> answered;
-  private final CompositeByteBuf reply =
-      ByteBufAllocator.DEFAULT.compositeDirectBuffer(Integer.MAX_VALUE);
+  private final List<ByteBuf> chunks = new ArrayList<>(1);
 
   /// @param client whose requests are to take effect in their order
   /// @param answered given the reply, which it owns
@@ -36,12 +38,13 @@ final class Question implements Parcel.Receiver {
 
   @Override
   public void put(ByteBuf replies) {
-    reply.addComponent(true, replies);
+    chunks.add(replies);
   }
 
   @Override
   public void end() {
-    ByteBuf whole;
+    ByteBuf reply = Unpooled.wrappedBuffer(chunks.toArray(ByteBuf[]::new));
+ByteBuf whole;
     try {
       whole = loop.buffer(reply.readableBytes()).writeBytes(reply);
     } catch (OutOfMemoryError e) {
