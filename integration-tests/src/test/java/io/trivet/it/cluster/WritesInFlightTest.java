@@ -208,10 +208,11 @@ final class WritesInFlightTest {
   }
 
   private void awaitProgress(ProcessCluster nodes) {
-    long[] targets = clients.stream().mapToLong(each -> each.rounds().get() + each.progress()).toArray();
-for (int i = 0; i < targets.length; i++) {
-Client client = clients.get(i);
-long wanted = targets[i];
+    long[] targets =
+        clients.stream().mapToLong(each -> each.rounds().get() + each.progress()).toArray();
+    for (int i = 0; i < targets.length; i++) {
+      Client client = clients.get(i);
+      long wanted = targets[i];
       Patience.until(
           nodes::logs, () -> client.rounds().get() >= wanted || client.running().isDone());
     }

@@ -1,15 +1,12 @@
 package io.trivet.server.forward;
 
-import java.util.ArrayList;
-import java.util.List;
-
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.thread.BufferShortage;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// One command whose reply is looked at here before the client gets its answer.
@@ -44,7 +41,7 @@ final class Question implements Parcel.Receiver {
   @Override
   public void end() {
     ByteBuf reply = Unpooled.wrappedBuffer(chunks.toArray(ByteBuf[]::new));
-ByteBuf whole;
+    ByteBuf whole;
     try {
       whole = loop.buffer(reply.readableBytes()).writeBytes(reply);
     } catch (OutOfMemoryError e) {
