@@ -13,6 +13,11 @@
   <artifactId>integration-tests</artifactId>
   <description>Many processes, real clients, architecture rules.</description>
 
+  <properties>
+    <!-- AllocationTest measures the code that production runs. -->
+    <test.jit.level>4</test.jit.level>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.trivet</groupId>

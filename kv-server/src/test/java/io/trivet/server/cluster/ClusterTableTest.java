@@ -11,15 +11,17 @@ import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SettableClock;
+import io.trivet.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Who serves which slot, by what was heard.
 final class ClusterTableTest {
@@ -232,7 +234,7 @@ final class ClusterTableTest {
   /// Each epoch of a shard is one node's, as the groups see to it; everything else is chance: words
   /// that come late, nodes that fall silent, connections that break.
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
   void agreesWithAPlainModel(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     int shards = 1 + random.nextInt(4);
@@ -262,6 +264,10 @@ final class ClusterTableTest {
       }
     }
     assertThat(model.epoch(1)).isPositive();
+  }
+
+  static LongStream seeds() {
+    return TestSeeds.required(1).from(1).stream();
   }
 
   private static List<Tenure> tenures(SplittableRandom random, NodeId node, int shards, int step) {

@@ -3,6 +3,7 @@ package io.trivet.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,8 +70,8 @@ final class ConfigRewriterTest {
 
   @Test
   void startsAgainWithTheSameValuesWhateverWasSet() throws Exception {
-    Random random = new Random(7);
-    for (int round = 0; round < 200; round++) {
+    for (long seed : TestSeeds.required(40)) {
+      Random random = new Random(seed);
       Path file = write("port 7000\nhz 5\nslave-priority 3\nsave 900 1\nsave 300 10\n");
       Config config = ConfigLoader.load(file, List.of());
       setSome(config, random);

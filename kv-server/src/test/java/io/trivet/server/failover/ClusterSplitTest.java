@@ -20,6 +20,7 @@ final class ClusterSplitTest {
 
   /// The seed chooses the machine, which has the parent's primary or its standby.
   @Test
+  @Tag("simulations")
   void splitsSurviveAPowerCutAtEveryStage() {
     SEEDS.stream()
         .forEach(seed -> {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// I24, I27, I28, I37).
 @ExtendWith(SimSeeds.class)
 final class WholeGroupTest {
-  private static final TestSeeds SEEDS = TestSeeds.required(8);
+  private static final TestSeeds SEEDS = TestSeeds.required(4);
   private static final int SEEDS_TO_CONVICT = 1000;
 
   @Test

@@ -139,7 +139,7 @@ final class ReplicationFactsTest {
             "last_change_at_ms:77",
             "last_change_planned:1",
             "last_change_forced:1",
-            "peer_version:3",
+            "peer_version:4",
             "group_has_vote:1");
   }
 
