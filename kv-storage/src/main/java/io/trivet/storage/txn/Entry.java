@@ -46,6 +46,7 @@ public final class Entry implements FrameKey {
   private boolean isKept;
   private boolean hidesFields;
   private boolean hasUnmetFields;
+  private boolean hasOnlyHiddenFields;
   private boolean isAnnounced;
   private boolean isReadBeforeChange;
   private boolean isReadSinceChange;
@@ -75,6 +76,7 @@ public final class Entry implements FrameKey {
     isKept = false;
     hidesFields = false;
     hasUnmetFields = false;
+    hasOnlyHiddenFields = false;
     isAnnounced = false;
     isReadBeforeChange = false;
     isReadSinceChange = false;
@@ -268,13 +270,18 @@ public final class Entry implements FrameKey {
     return value == null ? 0 : value.heapBytes();
   }
 
-  /// True if the collection that waits to be written back has lost its last element.
+  /// True if the collection that waits to be written back has lost its last visible element.
   boolean isEmptied() {
-    return valueChanged && value != null && value.size() == 0;
+    return valueChanged && value != null && (value.size() == 0 || hasOnlyHiddenFields);
+  }
+
+  /// The last change has left only [DueFields] in its hash, which counts as emptied until the next.
+  void leftOnlyHiddenFields() {
+    hasOnlyHiddenFields = true;
   }
 
   /// True if the key holds a value that must be read from the store before it is used.
-  boolean isValueCold() {
+  public boolean isValueCold() {
     return record != 0 && RecordDescriptor.isFlagged(record, RecordDescriptor.VALUE_COLD);
   }
 
@@ -284,7 +291,7 @@ public final class Entry implements FrameKey {
   }
 
   /// True if the record is a [ColdRow].
-  boolean isColdRow() {
+  public boolean isColdRow() {
     return record != 0 && ColdRow.is(record);
   }
 
@@ -513,6 +520,7 @@ public final class Entry implements FrameKey {
   /// The loaded collection was changed and must be written back.
   void valueChanged() {
     valueChanged = true;
+    hasOnlyHiddenFields = false;
   }
 
   /// Writes a changed collection into the record; an empty one removes the key. Returns by how much
@@ -523,7 +531,7 @@ public final class Entry implements FrameKey {
       return 0;
     }
     valueChanged = false;
-    if (loaded.size() == 0) {
+    if (loaded.size() == 0 || hasOnlyHiddenFields) {
       long freed = heapBytesSeen;
       discard();
       return -freed;
@@ -643,6 +651,7 @@ public final class Entry implements FrameKey {
     value = null;
     valueChanged = false;
     hasUnmetFields = false;
+    hasOnlyHiddenFields = false;
   }
 
   private boolean isHeld(CollectionValue loaded) {

@@ -406,11 +406,14 @@ final class EntryChanges {
             });
   }
 
-  /// The pages that were cut off a list go back into that very list, also if it has been emptied.
+  /// The pages that were cut off a list go back into that very list, also if it has been emptied. A
+  /// hash gets its hidden fields back.
   private void keepEmptied(Entry entry) {
     PagedForm form = entry.pagedForm();
     if (form != null && mustFollow(entry) && form.pages().hasOpenCut()) {
       keepWithRows(entry, entry.value(ValueType.LIST));
+    } else if (entry.kind().hasFieldTimes() && entry.value(ValueType.HASH).size() > 0) {
+      keep(entry);
     }
   }
 

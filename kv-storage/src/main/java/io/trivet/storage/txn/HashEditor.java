@@ -102,7 +102,7 @@ public final class HashEditor {
     if (!isRemoved) {
       effects.takeBack(mark, entry);
     } else if (value.size() > 0 && value().size() == 0) {
-      entry.hasUnmetFields(true); // only hidden fields are left, so the next use deletes the key
+      entry.leftOnlyHiddenFields();
     }
     return isRemoved;
   }

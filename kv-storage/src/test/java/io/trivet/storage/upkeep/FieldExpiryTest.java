@@ -132,6 +132,35 @@ class FieldExpiryTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theLastVisibleFieldTakesTheHashWithIt(boolean isRolledBack) throws IOException {
+    SimCheckpoint node = filled(2_000);
+    run(node, node.clock.wallMs(), txn -> txn.edit(CollectionType.HASH, KEY).put(KEY, KEY));
+    cool(node);
+    node.clock.advanceMs(2 * SOON_MS);
+    node.attempt(
+        KEY,
+        KEY,
+        txn -> {
+          txn.edit(CollectionType.HASH, KEY).remove(KEY);
+          assertThat(txn.exists(KEY)).isFalse();
+          txn.edit(CollectionType.HASH, KEY).put(field(0), KEY);
+          if (isRolledBack) {
+            txn.takeBack();
+          }
+        },
+        false);
+    int size = isRolledBack ? 2_001 : 1;
+    assertThat(sizeBeforeAnyTime(node)).isEqualTo(size);
+
+    node.commit();
+    try (SimCheckpoint next = node.restart(0)) {
+      next.attempt(KEY, KEY, txn -> txn.requireResident(KEY), false);
+      assertThat(sizeBeforeAnyTime(next)).isEqualTo(size);
+    }
+  }
+
   @Test
   void aHashOfOnlyExpiredFieldsIsDeletedWithoutReadingThem() throws IOException {
     try (SimCheckpoint node = filled(8_000)) {
