@@ -474,14 +474,7 @@ public final class CheckpointSource {
 
     private void showBytes(long record, RecordKind kind) {
       if (ColdString.is(record)) {
-        sink.putChunked(
-            place(record, false),
-            EntryRow.ofChunks(
-                RecordDescriptor.version(record),
-                kind,
-                RecordDescriptor.expiresAtMs(record),
-                ColdString.length(record),
-                ColdString.chunksVersion(record)));
+        showColdString(record, kind);
         return;
       }
       if (kind.isString()
@@ -496,6 +489,23 @@ public final class CheckpointSource {
           RecordDescriptor.expiresAtMs(record),
           new DirtySink.Content(
               RecordDescriptor.valueAddress(record), RecordDescriptor.valueLength(record), null));
+    }
+
+    /// Below peer version 3 a row cannot name older chunks, so it keeps their version. Only a
+    /// replay leaves such a record. The next one may then repeat changes of expiry and ranges,
+    /// which are idempotent.
+    private void showColdString(long record, RecordKind kind) {
+      long version = RecordDescriptor.version(record);
+      long chunksVersion = ColdString.chunksVersion(record);
+      sink.putChunked(
+          place(record, false),
+          version,
+          EntryRow.ofChunks(
+              keyspace.hasOlderPeers() ? chunksVersion : version,
+              kind,
+              RecordDescriptor.expiresAtMs(record),
+              ColdString.length(record),
+              chunksVersion));
     }
 
     private void lend(long record, RecordKind kind) {

@@ -197,12 +197,14 @@ final class DirtyBatch implements DirtySink {
     key.pieces(place.space(), place.slot(), place.keyAddress(), place.keyLength(), chunksVersion);
     strings.add(key.copy(), value, isWhole);
     putChunked(
-        place, EntryRow.ofChunks(entryVersion, kind, expiresAtMs, value.length(), chunksVersion));
+        place,
+        entryVersion,
+        EntryRow.ofChunks(entryVersion, kind, expiresAtMs, value.length(), chunksVersion));
   }
 
   @Override
-  public void putChunked(Place place, EntryRow entry) {
-    note(entry.version());
+  public void putChunked(Place place, long entryVersion, EntryRow entry) {
+    note(entryVersion);
     isExtended |= entry.chunksVersion() != entry.version();
     key.entry(place.space(), place.slot(), place.order(), place.keyAddress(), place.keyLength());
     putRow(rows, key, entry.row().array());

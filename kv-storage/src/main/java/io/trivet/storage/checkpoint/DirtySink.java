@@ -32,7 +32,9 @@ public interface DirtySink {
   void putLent(Place place, long version, RecordKind kind, long expiresAtMs, Loan value);
 
   /// The entry of a chunked string, without its chunks.
-  void putChunked(Place place, EntryRow entry);
+  ///
+  /// @param version of the entry; its row may have an older one
+  void putChunked(Place place, long version, EntryRow entry);
 
   /// The changed pages of the collection that was just put, which it has not shown. The sink closes
   /// the snapshot, and takes its rows without the lock, before the next drain.

@@ -119,7 +119,12 @@ final class StoredEntries {
       return key;
     }
     byte[] value = store.get(row);
-    return value != null && read(key, value).version() == entry.version() ? anew : key;
+    EntryRow now = value == null ? null : read(key, value);
+    return now != null
+            && now.version() == entry.version()
+            && now.expiresAtMs() == entry.expiresAtMs()
+        ? anew
+        : key;
   }
 
   private ColdKey namedAnew(ColdKey key) {

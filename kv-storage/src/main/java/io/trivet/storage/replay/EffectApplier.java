@@ -79,7 +79,8 @@ public final class EffectApplier {
     return effect instanceof EffectRecord.AssignSpace || effect instanceof EffectRecord.KeepSlots;
   }
 
-  private static boolean replacesValue(EffectRecord effect) {
+  /// True if nothing is left of what the key of an effect held.
+  static boolean replacesValue(EffectRecord effect) {
     return effect instanceof EffectRecord.Delete
         || effect instanceof EffectRecord.PutString
         || effect instanceof EffectRecord.PutCollection;
@@ -165,9 +166,12 @@ public final class EffectApplier {
     missing.clear();
     Set<IndexedBlock> thinned = new HashSet<>();
     Set<Entry> replaced = new HashSet<>(); // later effects do not meet the collections of these
+    Replacements replacements = new Replacements(effects);
+    int index = -1;
     EffectRecord met = null;
     Entry entry = null; // of `met`, unless it is missing
     for (EffectRecord effect : effects) {
+      index++;
       boolean needsNothing =
           isLive
               ? saysWhatItMet(effect)
@@ -175,11 +179,15 @@ public final class EffectApplier {
       if (!needsNothing && !isMet(effect, met)) {
         try {
           entry = editor.find(effect);
-          if (needsValue(effect)
+          if (lacksValue(entry, effect)
               && editor.isNews(entry)
               && !replaced.contains(entry)
               && !pages.has(entry)) {
-            editor.requireValue(entry);
+            if (replacements.precede(index, effect)) {
+              replaced.add(entry);
+            } else {
+              editor.requireValue(entry);
+            }
           }
         } catch (ColdMissException e) {
           missing.addAll(e.keys());
@@ -206,6 +214,13 @@ public final class EffectApplier {
     if (!missing.isEmpty()) {
       throw new ColdMissException(List.copyOf(missing));
     }
+  }
+
+  /// A small value shares its row with its expiry.
+  private static boolean lacksValue(Entry entry, EffectRecord effect) {
+    return effect instanceof EffectRecord.SetExpiry
+        ? entry.isColdRow()
+        : needsValue(effect) && entry.isValueCold();
   }
 
   /// Later effects on the target meet the collection of the source.

@@ -45,11 +45,7 @@ public final class EffectEditor {
   ///
   /// @throws io.trivet.storage.keyspace.ColdMissException if it must be loaded first
   public Entry find(EffectRecord effect) {
-    Entry entry = txn.lookup().entryInSpace(effect.space(), effect.key());
-    if (effect instanceof EffectRecord.SetExpiry && isNews(entry)) {
-      txn.lookup().requireForExpiry(entry);
-    }
-    return entry;
+    return txn.lookup().entryInSpace(effect.space(), effect.key());
   }
 
   /// The entry of a transfer's source, if the frame is newer. Its slot may have been dropped only

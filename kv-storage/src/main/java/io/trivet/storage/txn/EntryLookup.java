@@ -368,8 +368,22 @@ final class EntryLookup implements Keyspace.ReadCounts {
     txn.observe(entry.version());
     if (entry.isLive() && !txn.isReplay()) {
       meet(entry);
+      if (entries.size() > 1 && entry.isColdString()) {
+        requireForOlderStandby(entry);
+      }
     }
     return entry;
+  }
+
+  /// A standby below peer version 4 loads all strings that a frame deletes or gives an expiry, so
+  /// they must fit here too. A draft is measured before its prepare instead.
+  private void requireForOlderStandby(Entry entry) {
+    if (!keyspace.allowsFormat4()
+        && !txn.isReadOnly()
+        && !txn.isApplyingDraft
+        && entry.table().space().database() >= 0) {
+      requireValue(entry);
+    }
   }
 
   /// A standby below peer version 4 would load all values of the frame, so they must fit here too.

@@ -3,6 +3,9 @@ package io.trivet.storage.cold;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
+import io.trivet.storage.frame.FrameDescriptor;
+import io.trivet.storage.log.LogReader;
+import io.trivet.storage.replay.FrameApplier;
 import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.OwnedTxn;
@@ -23,21 +26,29 @@ final class ColdRowTest {
   private static final Bytes STRING = KEYS.get(1_998);
   private static final Bytes HASH = KEYS.get(1_999);
 
-  private SimCheckpoint node = new SimCheckpoint();
+  private SimCheckpoint node;
 
   ColdRowTest() throws IOException {
+    node = withColdRows();
+  }
+
+  private static SimCheckpoint withColdRows() throws IOException {
+    SimCheckpoint node = new SimCheckpoint();
     node.recovery.keyspace().allowsFormat4(true);
     for (int i = 0; i < KEYS.size(); i += 2) {
       Bytes string = KEYS.get(i);
       Bytes hash = KEYS.get(i + 1);
-      run(txn -> {
-        txn.putString(string, VALUE);
-        txn.edit(CollectionType.HASH, hash).put(hash, VALUE);
-      });
+      run(
+          node,
+          txn -> {
+            txn.putString(string, VALUE);
+            txn.edit(CollectionType.HASH, hash).put(hash, VALUE);
+          });
     }
     node.checkpoint();
     node.evictAll();
-    run(txn -> ColdPages.gather(KEYS.size(), i -> txn.requireMetadata(KEYS.get(i))));
+    run(node, txn -> ColdPages.gather(KEYS.size(), i -> txn.requireMetadata(KEYS.get(i))));
+    return node;
   }
 
   @AfterEach
@@ -74,8 +85,41 @@ final class ColdRowTest {
     });
   }
 
+  @Test
+  void aStandbyReadsNoValueThatItsFrameHasReplaced() throws IOException {
+    long expiresAtMs = node.clock.wallMs() + 100_000;
+    try (SimCheckpoint standby = withColdRows();
+        FrameApplier applier = new FrameApplier(standby.recovery.keyspace());
+        LogReader reader = node.log().reader(node.log().appendedSequence(), 1 << 16)) {
+      run(txn -> {
+        txn.putString(STRING, STRING);
+        txn.remove(HASH);
+        txn.expireAt(STRING, expiresAtMs);
+        txn.edit(CollectionType.HASH, HASH).put(STRING, STRING);
+      });
+      node.commit();
+      int bytes = reader.read(Long.MAX_VALUE) - FrameDescriptor.HEADER_BYTES;
+
+      applier.apply(node.committed(), 0, reader.address() + FrameDescriptor.HEADER_BYTES, bytes);
+
+      standby.attempt(
+          HASH,
+          HASH,
+          txn -> {
+            assertThat(txn.string(STRING)).isEqualTo(STRING);
+            assertThat(txn.expiresAtMs(STRING)).isEqualTo(expiresAtMs);
+            assertThat(txn.view(CollectionType.HASH, HASH).size()).isOne();
+          },
+          false);
+    }
+  }
+
   /// Returns the number of misses.
   private int run(Consumer<OwnedTxn> work) throws IOException {
+    return run(node, work);
+  }
+
+  private static int run(SimCheckpoint node, Consumer<OwnedTxn> work) throws IOException {
     return node.attempt(HASH, HASH, work, false);
   }
 }

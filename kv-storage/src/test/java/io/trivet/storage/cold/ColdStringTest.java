@@ -130,6 +130,64 @@ class ColdStringTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void recoveryChangesAnExpiryWithoutTheContent(boolean hasOlderPeers) throws IOException {
+    SimCheckpoint first = withColdString();
+    long expiresAtMs = first.clock.wallMs() + 100_000;
+    run(first, txn -> txn.expireAt(KEY, expiresAtMs));
+    first.commit();
+
+    SimCheckpoint second = first.restart(0);
+    assertThat(usedBytes(second)).isLessThan(CHUNK);
+    second.recovery.keyspace().hasOlderPeers(hasOlderPeers);
+    second.checkpoint();
+    assertThat(second.checkpointer.manifest().isExtended()).isEqualTo(!hasOlderPeers);
+
+    try (SimCheckpoint third = second.restart(0)) {
+      assertHolds(third, expiresAtMs);
+    }
+  }
+
+  @Test
+  void aReplayReadsNoValueThatItsFrameHasReplaced() throws IOException {
+    SimCheckpoint first = withColdString();
+    dropChunks(first);
+    run(
+        first,
+        txn -> {
+          txn.remove(KEY);
+          txn.putRange(KEY, 0, KEY);
+        });
+    first.commit();
+
+    try (SimCheckpoint next = first.restart(0)) {
+      assertThat(next.get("key")).isEqualTo("key");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void stringsThatAnOlderStandbyWouldLoadTogetherMustFitInMemory(boolean allowsFormat4)
+      throws IOException {
+    try (SimCheckpoint node = withColdString()) {
+      Bytes other = Bytes.utf8("{key}2");
+      run(node, txn -> txn.putString(other, VALUE));
+      node.checkpoint();
+      node.evictAll();
+      node.recovery.keyspace().allowsFormat4(allowsFormat4);
+
+      run(
+          node,
+          txn -> {
+            txn.requireMetadata(KEY);
+            txn.requireMetadata(other);
+          });
+
+      assertThat(usedBytes(node) / LENGTH).isEqualTo(allowsFormat4 ? 0 : 1);
+    }
+  }
+
   private static Bytes randomValue() {
     byte[] value = new byte[LENGTH];
     new SplittableRandom(1).nextBytes(value);

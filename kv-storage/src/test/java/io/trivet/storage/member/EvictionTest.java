@@ -298,7 +298,7 @@ class EvictionTest {
   /// Takes entries and does nothing with them.
   private static final class Deaf implements DirtySink {
     @Override
-    public void putChunked(Place place, EntryRow entry) {}
+    public void putChunked(Place place, long version, EntryRow entry) {}
 
     @Override
     public void copyRows(Place place, RowLocation from, RowLocation to, Stream<byte[]> names) {}
