@@ -144,6 +144,11 @@ final class Candidacy {
     parent = withSplit;
   }
 
+  /// What [#foundChild] was given, or null.
+  @Nullable GroupConfig parent() {
+    return parent;
+  }
+
   /// The parent's configuration while this group is a child that is not bootstrapped; else null.
   private @Nullable GroupConfig foundingParent() {
     return promises.known().epoch() == 0 ? parent : null;

@@ -452,6 +452,7 @@ public final class GroupAgent {
         world.scheduler().nowNs() + times.oldLeaseWaitNs(config) + AgentTimes.ns(times.beaconMs());
     isReigning = true;
     reign = begun;
+    begun.splitFrom(candidacy.parent());
     if (intent != null) {
       begun.intend(intent);
     }

@@ -68,6 +68,7 @@ final class Petitions {
   private final Map<NodeId, Long> overdueCounts = new HashMap<>();
 
   private GroupConfig config;
+  private @Nullable GroupConfig parent;
   private @Nullable LogPosition floor;
   private long floorNs;
   private long notBeforeNs;
@@ -130,6 +131,11 @@ final class Petitions {
   /// Decides the steps towards the cluster map's intent.
   RosterDriver roster() {
     return roster;
+  }
+
+  /// Sets the configuration of the shard that this one was split from; null if none is known.
+  void splitFrom(@Nullable GroupConfig withSplit) {
+    parent = withSplit;
   }
 
   /// A standby is in a session of this epoch.
@@ -342,10 +348,24 @@ final class Petitions {
   }
 
   private boolean raisePeerVersion(boolean isServing) {
-    int shared = world.quorum().sharedPeerVersion(config.peerVersion());
+    int shared =
+        Math.max(world.quorum().sharedPeerVersion(config.peerVersion()), inheritedPeerVersion());
     return shared > config.peerVersion()
         && propose(
             new RaisePeerVersion(config.at(), world.self().node(), shared, floor()), isServing);
+  }
+
+  /// A split's child has data of its parent's version. The parent's members support that, so it
+  /// need not wait for one that is down.
+  private int inheritedPeerVersion() {
+    Roster own = config.roster();
+    Roster former = parent == null ? null : parent.roster();
+    return parent != null
+            && own != null
+            && former != null
+            && own.entries().stream().allMatch(entry -> former.find(entry.node()) != null)
+        ? parent.peerVersion()
+        : 0;
   }
 
   /// The lease in force is that of the primary.

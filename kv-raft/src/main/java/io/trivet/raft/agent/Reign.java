@@ -152,6 +152,11 @@ final class Reign {
     petitions.roster().intend(intent);
   }
 
+  /// See [Petitions#splitFrom].
+  void splitFrom(@Nullable GroupConfig parent) {
+    petitions.splitFrom(parent);
+  }
+
   /// Null without a roster or an intent, and once the epoch is given up.
   @Nullable RosterStatus rosterStatus() {
     return isStopped ? null : petitions.roster().status();

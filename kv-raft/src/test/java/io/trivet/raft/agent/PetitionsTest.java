@@ -12,6 +12,7 @@ import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.Configs;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Outcome;
+import io.trivet.raft.PeerVersions;
 import io.trivet.raft.Proposal;
 import io.trivet.raft.Shards;
 import io.trivet.raft.WritePolicy;
@@ -306,6 +307,25 @@ final class PetitionsTest {
     assertThat(quorum.proposals)
         .hasSize(proposals)
         .hasOnlyElementsOfType(Proposal.RaiseFloor.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 0"})
+  void aChildTakesThePeerVersionOfItsParentWhileItHasNoOtherMember(boolean hasOther, int raises) {
+    GroupConfig both = Shards.admitting(LONE, B);
+    GroupConfig child =
+        both.withPeerVersion(PeerVersions.WITH_ROSTER)
+            .withShard((hasOther ? Shards.moving() : Shards.PAIR).shard());
+    standbyHolds(own);
+    point.observing(child);
+    petitions.observed(child);
+    petitions.splitFrom(Shards.PAIR.withPeerVersion(PeerVersions.WITH_LARGE_REQUESTS));
+
+    tickAfter(20);
+
+    assertThat(quorum.proposals)
+        .filteredOn(Proposal.RaisePeerVersion.class::isInstance)
+        .hasSize(raises);
   }
 
   private GroupConfig commitLast(GroupConfig before) {
