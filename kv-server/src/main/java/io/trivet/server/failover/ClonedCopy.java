@@ -7,7 +7,6 @@ import io.trivet.storage.frame.MetadataFile;
 import io.trivet.storage.log.EpochTable;
 import io.trivet.storage.member.CloneInstall;
 import io.trivet.storage.member.DataDirectory;
-import io.trivet.storage.member.VolatileClone;
 import io.trivet.storage.platform.BootId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,9 +33,6 @@ public record ClonedCopy(Incarnation incarnation, int parentEpoch) {
 
   private static final String NAME = "identity";
   private static final int KIND = 30;
-
-  /// For the parent's next epoch, in which a [VolatileClone] gets its slots.
-  private static final long VOLATILE_WAIT_MS = 5_000;
 
   /// Gives the clone that has just begun in a member's directory an identity of its own.
   public static ClonedCopy identify(Path member, int parentEpoch, RandomGenerator random)
@@ -79,7 +75,6 @@ public record ClonedCopy(Incarnation incarnation, int parentEpoch) {
     }
     if (clone != null && !DataDirectory.hasData(member)) {
       Path wal = DataDirectory.wal(CloneInstall.clonePath(member));
-      VolatileClone.adopt(member, VOLATILE_WAIT_MS);
       int epoch =
           Files.isDirectory(wal)
               ? EpochTable.storedIn(RealDisk.at(wal)).epochOf(endSequence)

@@ -5,6 +5,7 @@ import io.trivet.server.cluster.host.StoredClone;
 import io.trivet.storage.member.CloneInstall;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.VolatileClone;
+import io.trivet.storage.member.VolatileClones;
 import io.trivet.storage.snapshot.RunningClone;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
@@ -23,6 +24,7 @@ public record StoredClones(
     Storage storage,
     LongSupplier committedSequence,
     IntFunction<Path> directories,
+    VolatileClones volatileClones,
     Clock clock,
     RandomGenerator random,
     ThreadFactory threads)
@@ -49,11 +51,12 @@ public record StoredClones(
   }
 
   private OpenClone beginVolatile(Path member, int epoch) throws IOException {
-    VolatileClone clone = VolatileClone.begin(storage, epoch, member);
+    VolatileClone clone = volatileClones.begin(storage, epoch, member);
     try {
       ClonedCopy named = ClonedCopy.identify(member, epoch, random);
       return new OpenVolatile(clone, new StoredClone(named.incarnation(), epoch));
     } catch (IOException e) {
+      volatileClones.discard(member);
       CloneInstall.discard(member);
       throw e;
     }

@@ -21,6 +21,7 @@ import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterChanges;
 import io.trivet.server.view.ClusterSettings;
 import io.trivet.server.view.MapAccess;
+import io.trivet.storage.member.VolatileClones;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ final class ClusterNode implements ServingPart, MapAccess {
   private final NodeControl control;
   private volatile boolean isLeaving;
 
-  private ClusterNode(Node node, Config config, Health health) {
+  private ClusterNode(Node node, Config config, Health health, VolatileClones clones) {
     this.node = node;
     this.table = new ClusterTable(new NodeId(config.get(GroupOptions.NODE_ID)), node.clock());
     this.slots = new SlotMetrics(node.metrics());
@@ -71,7 +72,8 @@ final class ClusterNode implements ServingPart, MapAccess {
     this.keeper = new MapKeeper(config, table, peers.unlessRemoved(maps::follow));
     this.transactions = new TransactionPort(table.self(), table::facts, node.clock()::monotonicNs);
     this.port = new NodePort(node, config, table, this::seenFrom);
-    this.members = new ShardMembers(node, config, table, health, port, this::seenFrom, peers::tell);
+    this.members =
+        new ShardMembers(node, config, table, health, port, clones, this::seenFrom, peers::tell);
     Joining joining = new Joining(node, config, table, addresses, maps);
     this.control = new NodeControl(node, config, table, members, keeper, joining);
   }
@@ -81,9 +83,10 @@ final class ClusterNode implements ServingPart, MapAccess {
   /// @param node whose members are to come
   /// @throws IOException if the map is not readable, the directory is another node's, or an address
   ///   is not available
-  static ClusterNode open(Node node, Config config, Health health) throws IOException {
+  static ClusterNode open(Node node, Config config, Health health, VolatileClones clones)
+      throws IOException {
     ConversionStart.ofClusterNode(config);
-    ClusterNode opened = new ClusterNode(node, config, health);
+    ClusterNode opened = new ClusterNode(node, config, health, clones);
     health.addReady("cluster", opened::absence);
     new ClusterReadiness(opened.table, config, node.clock())
         .bind(health, opened.port::isOpen, opened.keeper::hasVote);

@@ -19,6 +19,7 @@ import io.trivet.storage.member.CorruptCopy;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
 import io.trivet.storage.member.StorageOptions;
+import io.trivet.storage.member.VolatileClones;
 import io.trivet.storage.member.VolatileStorage;
 import io.trivet.storage.platform.BootId;
 import io.trivet.storage.time.Clock;
@@ -35,7 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The directory of a member on the file system.
-record MemberDirectory(Config config, Clock clock, ThreadFactory threads) implements MemberDisks {
+record MemberDirectory(
+    Config config, Clock clock, ThreadFactory threads, VolatileClones volatileClones)
+    implements MemberDisks {
   private static final Logger LOG = LoggerFactory.getLogger(MemberDirectory.class);
 
   @Override
@@ -68,7 +71,8 @@ record MemberDirectory(Config config, Clock clock, ThreadFactory threads) implem
     RedisFiles.check(config);
     try {
       return DurabilityOptions.isVolatile(config)
-          ? VolatileStorage.open(path(), options, clock, new SplittableRandom(), listener)
+          ? VolatileStorage.open(
+              path(), volatileClones, options, clock, new SplittableRandom(), listener)
           : Storage.open(path(), options, clock, new SplittableRandom(), listener);
     } catch (DirectoryLockedException e) {
       throw new IOException("dir: " + e.getMessage(), e);
@@ -122,6 +126,7 @@ record MemberDirectory(Config config, Clock clock, ThreadFactory threads) implem
         storage,
         committedSequence,
         child -> ShardDirectories.beside(path(), child),
+        volatileClones,
         clock,
         new SecureRandom(),
         threads);

@@ -45,6 +45,7 @@ import io.trivet.server.view.StopControl;
 import io.trivet.server.web.OwnNode;
 import io.trivet.server.web.Site;
 import io.trivet.storage.member.UnfinishedRestore;
+import io.trivet.storage.member.VolatileClones;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SystemClock;
 import java.io.IOException;
@@ -165,10 +166,11 @@ public final class Server {
     serveMetrics(desk(access));
     EventLoopGroup shared = transport.eventLoops(Settings.eventLoops(config), THREADS);
     loops = shared;
+    VolatileClones clones = new VolatileClones();
     Node node =
         new Node(
             clock,
-            new SystemRuntime(THREADS, clock),
+            new SystemRuntime(THREADS, clock, clones),
             commands,
             access,
             metrics,
@@ -185,7 +187,7 @@ public final class Server {
             new Stops(),
             cause -> startThread("shutdown", () -> fail(cause)));
     if (config.get(ClusterOptions.CLUSTER_ENABLED)) {
-      serving = ClusterNode.open(node, config, health);
+      serving = ClusterNode.open(node, config, health, clones);
       assembled.complete(true);
     } else {
       serveAlone(node);

@@ -16,7 +16,7 @@ import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.frame.MetadataFile;
 import io.trivet.storage.member.CloneInstall;
 import io.trivet.storage.member.CorruptCopy;
-import io.trivet.storage.member.VolatileClone;
+import io.trivet.storage.member.VolatileClones;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -66,13 +66,18 @@ final class ShardDirectories implements MemberStore {
   /// See [CorruptCopy#preserve].
   private static final String PRESERVED = CorruptCopy.NAME + "-before-epoch-";
 
+  /// For the parent's next epoch, in which a clone without persistence gets its slots.
+  private static final long VOLATILE_WAIT_MS = 5_000;
+
   private final Path root;
   private final Tombstones tombstones;
+  private final VolatileClones volatileClones;
 
   /// @param root the node's `dir`
-  ShardDirectories(Path root, Tombstones tombstones) {
+  ShardDirectories(Path root, Tombstones tombstones, VolatileClones volatileClones) {
     this.root = root;
     this.tombstones = tombstones;
+    this.volatileClones = volatileClones;
   }
 
   /// The directory of a shard's member, in a node's `dir`.
@@ -170,7 +175,7 @@ final class ShardDirectories implements MemberStore {
       if (clone != null) {
         return new StoredClone(clone.incarnation(), clone.parentEpoch());
       }
-      ClonedCopy.discard(directory);
+      discardClone(shard);
     } catch (CorruptFrameException _) {
       setAside(shard, directory.resolve(CLONE));
     }
@@ -179,11 +184,13 @@ final class ShardDirectories implements MemberStore {
 
   @Override
   public void adoptClone(int shard, long endSequence) throws IOException {
+    volatileClones.adopt(of(root, shard), VOLATILE_WAIT_MS);
     ClonedCopy.adopt(of(root, shard), endSequence);
   }
 
   @Override
   public void discardClone(int shard) throws IOException {
+    volatileClones.discard(of(root, shard));
     ClonedCopy.discard(of(root, shard));
   }
 
@@ -206,7 +213,7 @@ final class ShardDirectories implements MemberStore {
     if (!keepsData) {
       RealDisk.deleteAt(collected);
     }
-    VolatileClone.discardAdopted(directory);
+    volatileClones.discardAdopted(directory);
     restrict(directory);
     setAsidePreserved(shard);
     for (String name : names(directory)) {
@@ -248,7 +255,7 @@ final class ShardDirectories implements MemberStore {
   public void delete(int shard, boolean keepsData) throws IOException {
     Path directory = of(root, shard);
     Path deleted = root.resolve(DELETED + shard);
-    VolatileClone.discard(directory);
+    volatileClones.discard(directory);
     RealDisk.deleteAt(deleted);
     if (!Files.exists(directory)) {
       return;

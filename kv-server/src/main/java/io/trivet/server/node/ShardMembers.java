@@ -29,6 +29,7 @@ import io.trivet.server.process.DescriptorLimit;
 import io.trivet.server.process.FatalError;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.GroupAccess;
+import io.trivet.storage.member.VolatileClones;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,6 +60,7 @@ final class ShardMembers implements MemberRunner {
   private final ClusterTable table;
   private final Health health;
   private final NodePort port;
+  private final VolatileClones volatileClones;
   private final IntFunction<ClusterAccess> views;
   private final Runnable roleChanged;
   private final List<SupervisedMember> members = new CopyOnWriteArrayList<>();
@@ -84,6 +86,7 @@ final class ShardMembers implements MemberRunner {
       ClusterTable table,
       Health health,
       NodePort port,
+      VolatileClones volatileClones,
       IntFunction<ClusterAccess> views,
       Runnable roleChanged) {
     this.node = node;
@@ -91,6 +94,7 @@ final class ShardMembers implements MemberRunner {
     this.table = table;
     this.health = health;
     this.port = port;
+    this.volatileClones = volatileClones;
     this.views = views;
     this.roleChanged = roleChanged;
   }
@@ -103,7 +107,8 @@ final class ShardMembers implements MemberRunner {
     var thread =
         new GroupThread("host", Server.THREADS, node.clock()::monotonicNs, FatalError::halt);
     var store =
-        new ShardDirectories(config.get(DurabilityOptions.DIR), peering.side().raft().tombstones());
+        new ShardDirectories(
+            config.get(DurabilityOptions.DIR), peering.side().raft().tombstones(), volatileClones);
     MemberHost host = new MemberHost(config, table, store, this, thread, disk);
     begun = new Begun(peering, clients, thread, host);
     port.begin(peering.side().transport());

@@ -12,6 +12,7 @@ import io.trivet.server.process.FatalError;
 import io.trivet.server.process.MemoryRelease;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.thread.ThreadRoots;
+import io.trivet.storage.member.VolatileClones;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.OwnedTxn;
 import java.security.SecureRandom;
@@ -26,7 +27,8 @@ import java.util.random.RandomGenerator;
 /// The runtime of a real process: platform threads, secure randomness and the file system.
 ///
 /// Threads: any.
-record SystemRuntime(ThreadRoots threads, Clock clock) implements MemberRuntime {
+record SystemRuntime(ThreadRoots threads, Clock clock, VolatileClones clones)
+    implements MemberRuntime {
   @Override
   public RandomGenerator random() {
     return new SecureRandom();
@@ -34,7 +36,7 @@ record SystemRuntime(ThreadRoots threads, Clock clock) implements MemberRuntime 
 
   @Override
   public MemberDisks disks(Config config) {
-    return new MemberDirectory(config, clock, threads);
+    return new MemberDirectory(config, clock, threads, clones);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.trivet.server.cluster.host.StoredClone;
 import io.trivet.server.cluster.host.StoredMember;
 import io.trivet.server.cluster.host.StoredMember.Data;
 import io.trivet.server.failover.ClonedCopy;
+import io.trivet.storage.member.VolatileClones;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,8 @@ final class ShardDirectoriesTest {
 
   @BeforeEach
   void makeACopy() throws IOException {
-    directories = new ShardDirectories(root, Tombstones.open(root.resolve("retired")));
+    directories =
+        new ShardDirectories(root, Tombstones.open(root.resolve("retired")), new VolatileClones());
     create("shard-3/raft/votes", "shard-3/wal/1", "shard-3/group/identity", "shard-3/group-data");
   }
 

@@ -77,7 +77,6 @@ public final class CloneInstall {
 
   /// Deletes the clone, or what a crash has left of it; that is durable on return.
   public static void discard(Path member) throws IOException {
-    VolatileClone.discard(member);
     Path discarded = member.resolve(DISCARDED);
     RealDisk.deleteAt(discarded);
     if (Files.exists(clonePath(member))) {

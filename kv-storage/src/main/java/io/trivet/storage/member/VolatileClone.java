@@ -7,11 +7,7 @@ import io.trivet.storage.log.EpochTable;
 import io.trivet.storage.store.CheckpointManifest;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -20,14 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// the parent's copy drops the child's slots, it takes their tables, and the child's storage opens
 /// with them.
 ///
-/// Use: [#begin], [#syncThrough] while the parent takes no writes, and then [#adopt] and
-/// [VolatileStorage#open], or [#discard].
+/// [VolatileClones] creates and ends it.
 ///
 /// Threads: any. Its monitor is taken after the parent's slot locks.
 public final class VolatileClone {
-  /// By the child's directory, where a persistent clone would be. Each leaves when it is opened or
-  /// discarded.
-  private static final Map<Path, VolatileClone> CLONES = new ConcurrentHashMap<>();
 
   private final Storage parent;
   private final int epoch;
@@ -48,25 +40,13 @@ public final class VolatileClone {
     this.epoch = epoch;
   }
 
-  /// Begins the clone for the child's member with this directory.
-  ///
-  /// @param epoch the parent's, in which the split is to be decided
-  /// @throws IOException if that directory has a clone already: a split may depend on it
-  public static VolatileClone begin(Storage parent, int epoch, Path member) throws IOException {
-    DataDirectory.prepare(member);
-    CloneInstall.recover(member);
-    Files.createDirectory(CloneInstall.clonePath(member));
-    discard(member);
+  /// A clone that waits for the parent to drop slots.
+  static VolatileClone of(Storage parent, int epoch) {
     VolatileClone clone = new VolatileClone(parent, epoch);
     synchronized (clone) {
       clone.stopListening = parent.keyspace().droppedSlots().beforeTrim(clone::takeSlots);
     }
-    CLONES.put(nameOf(member), clone);
     return clone;
-  }
-
-  private static Path nameOf(Path member) {
-    return member.toAbsolutePath().normalize();
   }
 
   /// The sequence of the last [#syncThrough] that succeeded; 0 before.
@@ -131,20 +111,13 @@ public final class VolatileClone {
     trimmed.countDown();
   }
 
-  /// Lets the next start in a member's directory have the clone's data. If that was lost with the
-  /// parent's copy or an earlier process, the member starts empty.
-  ///
-  /// @throws IOException if the parent's copy has not dropped the slots within `waitMs`; try again
-  public static void adopt(Path member, long waitMs) throws IOException {
-    VolatileClone clone = CLONES.get(nameOf(member));
-    if (clone == null) {
-      return;
-    }
-    if (clone.sequence() > 0 && !clone.awaitTrim(waitMs) && clone.isParentOpen()) {
+  /// See [VolatileClones#adopt].
+  void adopt(long waitMs) throws IOException {
+    if (sequence() > 0 && !awaitTrim(waitMs) && isParentOpen()) {
       throw new IOException("the parent shard has not handed over the slots of its split yet");
     }
-    synchronized (clone) {
-      clone.isAdopted = true;
+    synchronized (this) {
+      isAdopted = true;
     }
   }
 
@@ -166,35 +139,15 @@ public final class VolatileClone {
     }
   }
 
-  /// Frees the clone of a member's directory, if it has one.
-  public static void discard(Path member) {
-    free(take(member, false));
+  /// Whether [#adopt] has succeeded.
+  synchronized boolean isAdopted() {
+    return isAdopted;
   }
 
-  /// Frees it only if it has become the member's data.
-  public static void discardAdopted(Path member) {
-    free(take(member, true));
-  }
-
-  private static void free(@Nullable Content taken) {
-    if (taken != null) {
-      taken.keys.free();
-    }
-  }
-
-  /// Ends the clone of a directory, and returns its data if it has any.
-  static @Nullable Content take(Path member, boolean onlyIfAdopted) {
-    VolatileClone clone = CLONES.get(nameOf(member));
-    if (clone == null) {
-      return null;
-    }
-    synchronized (clone) {
-      if ((onlyIfAdopted && !clone.isAdopted) || !CLONES.remove(nameOf(member), clone)) {
-        return null;
-      }
-      clone.stopListening.run();
-      clone.trimmed.countDown();
-      return clone.content;
-    }
+  /// Takes no slots from now on, and returns its data if it has any. Called once.
+  synchronized @Nullable Content end() {
+    stopListening.run();
+    trimmed.countDown();
+    return content;
   }
 }

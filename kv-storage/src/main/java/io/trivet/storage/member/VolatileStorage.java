@@ -61,6 +61,7 @@ public final class VolatileStorage {
   /// @throws IOException also if the directory holds persistent data, which is left as it is
   public static Storage open(
       Path path,
+      VolatileClones clones,
       StorageOptions options,
       Clock clock,
       RandomGenerator random,
@@ -72,7 +73,8 @@ public final class VolatileStorage {
       requireNoData(directory);
       directory.deleteImages();
       StorageSignals signals = new StorageSignals(listener);
-      storage = new VolatileStorage(options, clock, random, signals).open(directory, listener);
+      storage =
+          new VolatileStorage(options, clock, random, signals).open(directory, clones, listener);
       signals.storage(storage);
       return storage;
     } finally {
@@ -98,7 +100,8 @@ public final class VolatileStorage {
     }
   }
 
-  private Storage open(DataDirectory directory, StorageListener told) throws IOException {
+  private Storage open(DataDirectory directory, VolatileClones clones, StorageListener told)
+      throws IOException {
     Disk disk = RealDisk.at(directory.path());
     MemoryDisk wal = new MemoryDisk();
     ImageOutcome outcome = ImageOutcome.NONE;
@@ -118,7 +121,7 @@ public final class VolatileStorage {
       directory.deleteImages();
     }
     if (recovery == null) {
-      VolatileClone.Content cloned = VolatileClone.take(directory.path(), true);
+      VolatileClone.Content cloned = clones.takeAdopted(directory.path());
       recovery = cloned == null ? recover(wal, null) : inherit(wal, cloned);
     }
     recovery.log().pins().maxBytes(pinnedBytes());

@@ -56,6 +56,7 @@ final class VolatileStorageTest {
   private static final Bytes KEY = Bytes.utf8("{a}key");
   private static final Bytes VALUE = Bytes.utf8("v".repeat(100));
 
+  private final VolatileClones clones = new VolatileClones();
   private final SettableClock clock = new SettableClock(1_700_000_000_000L);
   private final KeyspaceModel model = new KeyspaceModel(3);
 
@@ -268,12 +269,11 @@ final class VolatileStorageTest {
     long bytes = primary.keyspaceBytes();
     long end = primary.log().appendedSequence();
     Path member = directory.resolve("child");
-    assertThat(VolatileClone.begin(primary, 1, member).syncThrough(end)).isTrue();
-    assertThatThrownBy(() -> VolatileClone.adopt(member, 0))
-        .hasMessageContaining("not handed over");
+    assertThat(clones.begin(primary, 1, member).syncThrough(end)).isTrue();
+    assertThatThrownBy(() -> clones.adopt(member, 0)).hasMessageContaining("not handed over");
 
     SlotTrim.append(primary, new SlotSpan(0, 1), null, clock.wallMs());
-    VolatileClone.adopt(member, 0);
+    clones.adopt(member, 0);
 
     try (Storage child = open("child")) {
       check(child);
@@ -291,10 +291,10 @@ final class VolatileStorageTest {
   @Test
   void aCloneThatMissedWritesGivesTheChildNoData() throws IOException {
     Path member = directory.resolve("child");
-    VolatileClone.begin(primary, 1, member).syncThrough(primary.log().appendedSequence());
+    clones.begin(primary, 1, member).syncThrough(primary.log().appendedSequence());
     fill(10);
     SlotTrim.append(primary, new SlotSpan(0, 1), null, clock.wallMs());
-    VolatileClone.adopt(member, 0);
+    clones.adopt(member, 0);
 
     try (Storage child = open("child")) {
       assertThat(child.log().appendedSequence()).isZero();
@@ -330,7 +330,12 @@ final class VolatileStorageTest {
 
   private Storage open(String name) throws IOException {
     return VolatileStorage.open(
-        directory.resolve(name), OPTIONS, clock, new SplittableRandom(1), new StorageListener() {});
+        directory.resolve(name),
+        clones,
+        OPTIONS,
+        clock,
+        new SplittableRandom(1),
+        new StorageListener() {});
   }
 
   /// Delivers an image to the standby's directory, with writes after each of its frames.
