@@ -87,6 +87,16 @@ final class SimClusterWatch {
         why);
   }
 
+  /// A node's table has changed. Unlike [#look], this also sees a node that is stopping, and a
+  /// change in the middle of an event.
+  void changed(SimMachine machine, ClusterFacts facts) {
+    for (ShardFacts shard : facts.shards()) {
+      if (shard.takesClients()) {
+        named.add(List.of(SimulatedCluster.nodePort(machine), shard.address().port()));
+      }
+    }
+  }
+
   /// Looks at what a node knows, if that is another thing than before.
   void look(SimNode node) {
     ClusterFacts facts = node.facts();
@@ -105,9 +115,6 @@ final class SimClusterWatch {
     for (ShardFacts shard : facts.shards()) {
       ShardFacts last = before == null ? null : before.shard(shard.number());
       look(node, last, shard);
-      if (shard.takesClients()) {
-        named.add(List.of(SimulatedCluster.nodePort(node.machine), shard.address().port()));
-      }
     }
   }
 

@@ -80,6 +80,7 @@ final class SimNode implements MemberRunner {
     this.loop = process.peerLoop;
     this.table = new ClusterTable(machine.id, machine);
     table.adopt(part.map());
+    table.listen(() -> cluster.watch.changed(machine, table.facts()));
     this.portRuntime = new SimRuntime(process, process.newRun(), null, null);
     this.port = new NodePort(process.node(portRuntime), process.config, table, this::seenFrom);
     Executor disk = new SimThread(run, true, 20 * MS, 400 * MS);
