@@ -22,7 +22,9 @@ public record ChunkLimits(long wholeBytes) {
   private static final int MAX_CHUNK_BYTES = 240 << 10;
 
   private static final long MAX_SENT_WHOLE_BYTES = 1 << 20;
-  private static final long MAX_WHOLE_BYTES = 256L << 20;
+
+  /// A result that is built whole holds its event loop meanwhile.
+  private static final long MAX_WHOLE_BYTES = 16 << 20;
 
   /// What an element takes on the heap beside its bytes while a result is built.
   private static final int ELEMENT_BYTES = 48;

@@ -75,7 +75,7 @@ public final class MemoryOptions {
           .means(
               "A command such as SUNIONSTORE whose result may exceed this size builds it in chunks, which"
                   + " is slower but needs little memory and blocks no other key. 0 means an eighth of the"
-                  + " heap or a quarter of the memory limit, whichever is less, and at most 256mb.");
+                  + " heap or a quarter of the memory limit, whichever is less, and at most 16mb.");
 
   private MemoryOptions() {}
 
