@@ -93,7 +93,19 @@ public final class Claims {
     return slots;
   }
 
-  /// How many keys are claimed by name in exactly this mode.
+  /// Whether anything is claimed exclusively.
+boolean hasExclusive() {
+return exclusiveKeys > 0 || shard == LockMode.EXCLUSIVE;
+}
+
+/// A copy with only the keys that are claimed by name.
+Claims withoutShard() {
+Claims named = new Claims().addAll(this);
+named.shard = null;
+return named;
+}
+
+/// How many keys are claimed by name in exactly this mode.
   int keyCount(LockMode mode) {
     return mode == LockMode.EXCLUSIVE ? exclusiveKeys : keys.size() - exclusiveKeys;
   }

@@ -26,6 +26,7 @@ final class ReservationsTest {
     Claims claims;
     boolean isAdmission;
     boolean isGranted;
+boolean allowsScans;
     int grants;
     Reservation reservation;
   }
@@ -51,7 +52,11 @@ final class ReservationsTest {
       Request some = requests.isEmpty() ? null : requests.get(random.nextInt(requests.size()));
       if (some != null && random.nextInt(12) < requests.size()) {
         release(some);
-      } else if (some != null && some.isGranted && !some.isAdmission && random.nextBoolean()) {
+      } else if (some != null && !some.isAdmission && random.nextInt(4) == 0) {
+some.allowsScans = !some.allowsScans;
+some.reservation.allowScans(some.allowsScans);
+grantWaiting();
+} else if (some != null && some.isGranted && !some.isAdmission && random.nextBoolean()) {
         extend(some, claims(random));
       } else {
         request(claims(random), random.nextInt(3) == 0, random.nextInt(4) != 0);
@@ -89,7 +94,7 @@ final class ReservationsTest {
   private void extend(Request holder, Claims more) {
     boolean isFree =
         requests.stream()
-            .noneMatch(other -> other != holder && other.isGranted && conflict(more, other.claims));
+            .noneMatch(other -> other != holder && other.isGranted && conflict(more, claimsAgainst(other, holder)));
     assertThat(holder.reservation.tryExtend(more)).isEqualTo(isFree);
     if (isFree) {
       holder.claims.addAll(more);
@@ -100,6 +105,10 @@ final class ReservationsTest {
     request.reservation.release();
     request.reservation.release();
     requests.remove(request);
+grantWaiting();
+}
+
+private void grantWaiting() {
     for (int i = 0; i < requests.size(); i++) {
       Request waiter = requests.get(i);
       Stream<Request> ahead =
@@ -111,23 +120,35 @@ final class ReservationsTest {
 
   private void check(Claims wanted, Request asker) {
     boolean isExcluded = false;
+boolean isScanExcluded = false;
     for (Request request : requests) {
       assertThat(request.grants).isEqualTo(request.isGranted ? 1 : 0);
       assertThat(request.reservation.holds(request.claims)).isEqualTo(request.isGranted);
       if (request.isGranted && !request.isAdmission) {
         isExcluded |= request != asker && conflict(wanted, request.claims);
-        assertThat(table.isEmpty()).isFalse();
+        isScanExcluded |= request != asker && !request.allowsScans && conflict(Claims.ofShard(SHARED), request.claims);
+assertThat(table.isEmpty()).isFalse();
         assertThat(KEYS)
             .allMatch(key -> !request.claims.covers(key, SHARED) || table.mayCover(hash(key)));
       }
     }
     assertThat(table.excludes(wanted, asker == null ? null : asker.reservation))
         .isEqualTo(isExcluded);
+assertThat(table.excludesScan(asker == null ? null : asker.reservation)).isEqualTo(isScanExcluded);
   }
 
   private static boolean conflict(Request one, Request other) {
-    return !(one.isAdmission && other.isAdmission) && conflict(one.claims, other.claims);
-  }
+    return !(one.isAdmission && other.isAdmission) && conflict(claimsAgainst(one, other), claimsAgainst(other, one));
+}
+
+private static Claims claimsAgainst(Request request, Request other) {
+if (!request.isAdmission || request.claims.shard() != SHARED || !other.allowsScans) {
+return request.claims;
+}
+Claims named = new Claims();
+request.claims.keys().forEach(named::add);
+return named;
+}
 
   private static boolean conflict(Claims one, Claims other) {
     return Stream.concat(KEYS.stream(), Stream.of(UNNAMED))
@@ -137,7 +158,7 @@ final class ReservationsTest {
   }
 
   private static Claims claims(SplittableRandom random) {
-    Claims claims = random.nextInt(15) == 0 ? Claims.ofShard(mode(random)) : new Claims();
+    Claims claims = random.nextInt(10) == 0 ? Claims.ofShard(mode(random)) : new Claims();
     for (int i = random.nextInt(2); i >= 0; i--) {
       claims.add(KEYS.get(random.nextInt(KEYS.size())), mode(random));
     }

@@ -359,9 +359,17 @@ final class KeyspaceBranch implements DraftBranch {
     return readSequence;
   }
 
-  /// The steps have already waited for memory. Neither that nor a full WAL can refuse the finish.
+  @Override
+public void allowScans() {
+if (reservation != null) {
+reservation.allowScans(true);
+}
+}
+
+/// The steps have already waited for memory. Neither that nor a full WAL can refuse the finish.
   @Override
   public @Nullable Refusal secureRoom() {
+holder().allowScans(false);
     boolean isBeyondReserve = setDiskAside(2 * draft.bytes()); // the record and the finish
     Refusal refusal = branches.writeRefusal(draining.onlyDrains());
     if (refusal != null) {

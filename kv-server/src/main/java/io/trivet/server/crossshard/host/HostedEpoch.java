@@ -2,6 +2,7 @@ package io.trivet.server.crossshard.host;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.ShardState;
 import io.trivet.raft.SlotRange;
@@ -45,8 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class HostedEpoch {
   private static final Logger LOG = LoggerFactory.getLogger(HostedEpoch.class);
 
-  /// The shard number of a single node or a standalone group.
-  private static final int STANDALONE = 0;
+  
 
   private static final long DRAIN_POLL_NS = MILLISECONDS.toNanos(1);
   private static final long NO_MEMORY_RETRY_NS = MILLISECONDS.toNanos(1_000);
@@ -204,7 +204,7 @@ public final class HostedEpoch {
       return;
     }
     try {
-      shard.start(environment(host.shard() == STANDALONE ? ownRecords(records) : records));
+      shard.start(environment(host.shard() == AttemptId.STANDALONE ? ownRecords(records) : records));
     } catch (MalformedTransactionException e) {
       failed.accept(e);
       return;
@@ -223,7 +223,7 @@ public final class HostedEpoch {
   private static List<Bytes> ownRecords(List<Bytes> records) throws MalformedTransactionException {
     List<Bytes> own = new ArrayList<>();
     for (Bytes record : records) {
-      if (RecordCodec.decode(record).attempt().home() == STANDALONE) {
+      if (RecordCodec.decode(record).attempt().home() == AttemptId.STANDALONE) {
         own.add(record);
       }
     }

@@ -8,6 +8,9 @@ import java.util.random.RandomGenerator;
 /// @param high home's [#epoch] in the upper half; the rest is random
 /// @param low random
 public record AttemptId(int home, long high, long low) {
+  /// The shard number of a single node or a standalone group. Persistent: never change.
+  public static final int STANDALONE = 0;
+
   /// A new id for an attempt that begins in this epoch of its home.
   static AttemptId random(int home, int epoch, RandomGenerator random) {
     long high = (long) epoch << Integer.SIZE | random.nextLong() >>> Integer.SIZE;

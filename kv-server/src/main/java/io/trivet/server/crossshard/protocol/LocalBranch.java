@@ -46,6 +46,10 @@ public interface LocalBranch {
   /// The sequence that must be committed before anything that the branch has read is revealed.
   long readSequence();
 
+  /// Until [#secureRoom], commands that list or count keys need not wait for this branch. They see
+  /// the keys as they were before it.
+  void allowScans();
+
   /// Sets aside the memory and WAL space to log the attempt's record and to apply the draft (T10).
   ///
   /// @return null on success

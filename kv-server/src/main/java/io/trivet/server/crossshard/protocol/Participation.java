@@ -38,6 +38,9 @@ final class Participation {
 
   private static final long INQUIRY_INTERVAL_NS = MILLISECONDS.toNanos(100);
 
+  /// Scans wait for about so long for an attempt that has not voted.
+  private static final long SCAN_WAIT_NS = MILLISECONDS.toNanos(50);
+
   private enum State {
     HOLDING,
     RESERVING,
@@ -55,6 +58,7 @@ final class Participation {
   private final Participant participant;
   private final AttemptId id;
   private final LocalBranch branch;
+  private final long openedNs;
   private final Set<Claim> claims = new LinkedHashSet<>();
   private long claimBytes;
   private State state = State.HOLDING;
@@ -80,6 +84,7 @@ final class Participation {
     this.participant = participant;
     this.id = id;
     this.branch = branch;
+this.openedNs = context.nowNs();
     this.connection = context.loopback;
   }
 
@@ -277,8 +282,9 @@ final class Participation {
     }
   }
 
+  /// A conversion to a cluster changes home's number, but not its records.
   private boolean isAtHome() {
-    return id.home() == context.shard();
+    return id.home() == context.shard() || id.home() == AttemptId.STANDALONE;
   }
 
   /// Tells the operator where to look for half a transaction. Keys are never logged.
@@ -364,7 +370,10 @@ final class Participation {
     if (late != null) {
       refuse(late);
     }
-    if (!hasRecord() && connection.isTransferring()) {
+    if (isBeforeVote() && context.isDue(openedNs + SCAN_WAIT_NS)) {
+branch.allowScans();
+}
+if (!hasRecord() && connection.isTransferring()) {
       heard();
     }
     if (!isAtHome() && context.isDue(silentAtNs)) {
@@ -379,7 +388,11 @@ final class Participation {
     }
   }
 
-  /// A wait for reservations has no limit of its own, because every holder has one.
+  private boolean isBeforeVote() {
+return state == State.HOLDING || state == State.RESERVING || state == State.EXECUTING;
+}
+
+/// A wait for reservations has no limit of its own, because every holder has one.
   private @Nullable Refusal lateness(long timeoutNs) {
     long elapsedNs = context.nowNs() - stateSinceNs;
     return switch (state) {

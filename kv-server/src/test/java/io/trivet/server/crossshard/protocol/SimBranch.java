@@ -207,6 +207,11 @@ final class SimBranch implements LocalBranch {
   }
 
   @Override
+public void allowScans() {
+check(!isReleased, "allows scans after its release");
+}
+
+@Override
   public void markOverdue(int shard) {
     check(!isReleased, "is marked after its release");
     overdueShard = shard;

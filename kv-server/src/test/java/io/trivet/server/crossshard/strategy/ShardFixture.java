@@ -1,5 +1,8 @@
 package io.trivet.server.crossshard.strategy;
 
+import java.util.stream.Stream;
+import java.util.ArrayList;
+import io.trivet.server.crossshard.protocol.TransactionRecord;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.server.command.ChunkLimits;
@@ -38,6 +41,12 @@ final class ShardFixture implements ShardLog, AgentScheduler {
 
   /// A client of this shard alone.
   final NodeClient client;
+
+  /// Further records that the next epoch finds, as after a restore.
+  final List<TransactionRecord> restored = new ArrayList<>();
+
+  /// The attempts whose prepare or decision record a frame has deleted.
+  final List<AttemptId> deleted = new ArrayList<>();
 
   private final SlotRange slots;
   private final Transport transport;
@@ -99,7 +108,7 @@ final class ShardFixture implements ShardLog, AgentScheduler {
 
   @Override
   public List<Bytes> records() {
-    return List.copyOf(records.values());
+    return Stream.concat(records.values().stream(), restored.stream().map(RecordCodec::encode)).toList();
   }
 
   @Override
@@ -110,6 +119,7 @@ final class ShardFixture implements ShardLog, AgentScheduler {
     if (frame.stored() != null) {
       records.put(frame.stored().attempt(), RecordCodec.encode(frame.stored()));
     }
+    deleted.addAll(frame.deleted());
     frame.deleted().forEach(records::remove);
     appended.accept(++sequence);
   }
