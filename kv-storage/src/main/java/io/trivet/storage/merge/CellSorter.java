@@ -98,7 +98,12 @@ final class CellSorter implements AutoCloseable {
     }
   }
 
-  boolean hasFile() {
+  /// About the heap of its cells, or of the readers of its runs.
+long heapBytes() {
+return file != null ? memoryBytes : bufferedBytes;
+}
+
+boolean hasFile() {
     return file != null;
   }
 
@@ -131,6 +136,8 @@ final class CellSorter implements AutoCloseable {
   public void close() throws IOException {
     RunFile spilled = file;
     file = null;
+buffer.clear();
+bufferedBytes = 0;
     if (spilled != null) {
       spilled.close();
     }

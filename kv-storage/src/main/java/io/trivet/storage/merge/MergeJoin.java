@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Use: [#add] the sources one after another, then call [#next] until it [#isDone].
 public final class MergeJoin implements AutoCloseable {
   /// Each of its two sorts takes the memory of so many chunks.
-  public static final int SORT_CHUNKS = 16;
+  private static final int SORT_CHUNKS = 16;
 
   /// What a command makes of one member or block.
   @FunctionalInterface
@@ -109,7 +109,12 @@ public final class MergeJoin implements AutoCloseable {
     return cell;
   }
 
-  /// Whether it uses temporary files.
+  /// About the heap that it holds now.
+public long heapBytes() {
+return byMember.heapBytes() + byScore.heapBytes();
+}
+
+/// Whether it uses temporary files.
   public boolean hasFiles() {
     return byMember.hasFile() || byScore.hasFile();
   }

@@ -42,7 +42,12 @@ public final class ChunkReader {
     return entry.kind() == RecordKind.STRING_RAW || entry.pagedForm() != null;
   }
 
-  /// Roughly the size of the value.
+  /// The type of the value.
+public ValueType type() {
+return type;
+}
+
+/// Roughly the size of the value.
   public long bytes() {
     return entry.contentBytes();
   }

@@ -21,7 +21,7 @@ import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.txn.ChunkReader;
-import io.trivet.storage.txn.ColdPages;
+
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueChunk;
@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 final class ChunkSteps implements AutoCloseable {
   private final KeyspaceBranches branches;
   private final Draft draft;
-  private @Nullable ChunkedResult result;
+  private final ChunkPrefetch prefetch = new ChunkPrefetch();
+private @Nullable ChunkedResult result;
 
   ChunkSteps(KeyspaceBranches branches, Draft draft) {
     this.branches = branches;
@@ -64,9 +65,9 @@ final class ChunkSteps implements AutoCloseable {
     runner.begin(0, branches.services.clock().wallMs());
   }
 
-  /// See [ChunkedResult#heapBytes].
+  /// About the heap that it keeps until the next step.
   long heapBytes() {
-    return result == null ? 0 : result.heapBytes();
+    return prefetch.heapBytes() + (result == null ? 0 : result.heapBytes());
   }
 
   /// Executes an operation in a transaction that holds no slot yet.
@@ -74,18 +75,17 @@ final class ChunkSteps implements AutoCloseable {
     return switch (operation) {
       case ChunkOperation.Describe(Operation.Run run) ->
           draft.step(txn, holder, commands.scope(List.of(run)), () -> describe(txn, run));
-      case ChunkOperation.Read(int database, Bytes key, long from, long to, int chunkBytes) ->
-          read(
-              txn,
-              holder,
-              commands.requireHeld(new DatabaseKey(database, key)),
-              reader -> reader.read(from, to, chunkBytes));
+      case ChunkOperation.Read wanted -> {
+DatabaseKey key = commands.requireHeld(new DatabaseKey(wanted.database(), wanted.key()));
+Item ready = prefetch.take(wanted);
+yield ready != null ? ready : read(txn, holder, key, reader -> prefetch.read(reader, wanted, prefetchBytes(key, reader)));
+}
       case ChunkOperation.Probe(int database, Bytes key, Bytes chunk) ->
           read(
               txn,
               holder,
               commands.requireHeld(new DatabaseKey(database, key)),
-              reader -> reader.probe(ValueChunk.decode(chunk).cells()));
+              reader -> ChunkPrefetch.item(reader.probe(ValueChunk.decode(chunk).cells())));
       case ChunkOperation.Begin(Operation.Run run, int chunkBytes) ->
           begin(txn, holder, commandOf(run), chunkBytes);
       case ChunkOperation.Write _, ChunkOperation.Merge _ -> build(txn, operation);
@@ -113,10 +113,11 @@ final class ChunkSteps implements AutoCloseable {
   /// The handler of a transfer runs after all if the source is missing, and raises that event
   /// itself.
   private Item describe(OwnedTxn txn, Operation.Run run) {
+prefetch.clear();
     ChunkedCommand command = commandOf(run);
     List<Bytes> keys = command.sources().stream().filter(this::owns).toList();
     txn.useDatabase(run.database());
-    ColdPages.gather(keys.size(), i -> txn.requireKnown(keys.get(i)));
+    txn.requireResident(keys); // a hash may lose its last field here
     txn.raiseMisses(command instanceof ChunkedCommand.Combination);
     return Item.of(
         Reply.array(keys.stream().map(key -> describe(txn, command, key).encode()).toList()));
@@ -142,9 +143,15 @@ final class ChunkSteps implements AutoCloseable {
     return new SourceInfo(type, reader.bytes(), 0, count, 0);
   }
 
-  private Item read(
-      OwnedTxn txn, Reservation holder, DatabaseKey key, Function<ChunkReader, ValueChunk> read) {
-    ValueChunk chunk =
+  /// About what it costs to repeat the draft's changes of a key. A staged string is copied for that.
+private long prefetchBytes(DatabaseKey key, ChunkReader reader) {
+long repeatedBytes = draft.bytes() + (reader.type() == ValueType.STRING ? reader.bytes() : 0);
+return draft.changes(key) ? Math.min(repeatedBytes, BranchMemory.maxDraftBytes(branches.budget)) : 0;
+}
+
+private Item read(
+      OwnedTxn txn, Reservation holder, DatabaseKey key, Function<ChunkReader, Item> read) {
+return
         draft.dryRun(
             txn,
             holder,
@@ -153,7 +160,7 @@ final class ChunkSteps implements AutoCloseable {
               txn.useDatabase(key.database());
               return read.apply(new ChunkReader(txn, key.key()));
             });
-    return new Item(Reply.integer(chunk.end()), Reply.bulk(chunk.encode()));
+    
   }
 
   private Item begin(OwnedTxn txn, Reservation holder, ChunkedCommand command, int chunkBytes) {
@@ -170,9 +177,10 @@ final class ChunkSteps implements AutoCloseable {
     return Item.NONE;
   }
 
-  private Item build(OwnedTxn txn, ChunkOperation operation) {
+  /// The files of a read may use the disk reserve as a removal does, because they leave nothing.
+private Item build(OwnedTxn txn, ChunkOperation operation) {
     ChunkedResult building = Objects.requireNonNull(result, "a result has begun");
-    if (building.hasFiles() && branches.services.logRoom().isDiskShort()) {
+    if (building.hasFiles() && branches.services.logRoom().refuses(!building.isForKey())) {
       throw new CommandError(ErrorText.DISK_RESERVE);
     }
 

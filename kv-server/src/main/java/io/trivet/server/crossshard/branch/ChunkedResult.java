@@ -66,18 +66,22 @@ final class ChunkedResult implements AutoCloseable {
   boolean stages(ChunkOperation operation) {
     return join == null
         ? operation instanceof ChunkOperation.Write
-        : operation instanceof ChunkOperation.Merge
-            && command.output() instanceof ChunkedCommand.Store;
-  }
+        : operation instanceof ChunkOperation.Merge && isForKey();
+}
+
+/// False if it is only a reply.
+boolean isForKey() {
+return command.output() instanceof ChunkedCommand.Store;
+}
 
   /// Whether it uses temporary files.
   boolean hasFiles() {
     return join != null && join.hasFiles();
   }
 
-  /// The most heap that it keeps between two steps.
+  /// About the heap that it keeps until the next step.
   long heapBytes() {
-    return join == null ? 0 : 2L * MergeJoin.SORT_CHUNKS * chunkBytes;
+    return join == null ? 0 : join.heapBytes();
   }
 
   /// See [ChunkOperation.Write].

@@ -2,6 +2,8 @@ package io.trivet.server.crossshard.strategy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.crossshard.protocol.RequestMemory;
+import io.trivet.server.node.NodeClient;
 import io.trivet.server.reply.ErrorText;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -34,6 +36,7 @@ final class ChunkingTest {
       SADD {b}set new; SUNIONSTORE {a}set {a}set {b}set; SREM {a}set m1; RENAME {a}set {a}moved; SCARD {a}moved
       COPY {a}zset {b}copy; ZREMRANGEBYRANK {b}copy 0 -1; COPY {a}zset {b}copy; SWAPDB 0 1; DBSIZE; SWAPDB 0 1
       BITOP NOT {c}out {a}bits
+      BITOP NOT {c}out {a}bits; COPY {c}out {b}one; SETRANGE {c}out 5000 x; RENAME {c}out {b}two
       """;
 
   private static List<String> data() {
@@ -141,6 +144,71 @@ final class ChunkingTest {
       assertThat(rename.text()).isEqualTo("+OK");
       assertThat(cluster.clock.wallMs() - startedMs).isGreaterThan(30_000);
       assertThat(cluster.local("LRANGE {b}new 0 -1")).isEqualTo(elements);
+    }
+  }
+
+  @Test
+  void aScanWaitsForNoTransferAndHoldsUpNoWriter() {
+    try (ThreeShards cluster = cluster()) {
+      ThreeShards.Started rename = cluster.start(2, "RENAME {a}list {b}new");
+      while (sweep(cluster) == 0) {
+        step(cluster);
+      }
+      NodeClient scanner = cluster.shard(1).node.connect();
+      scanner.send("DBSIZE");
+      ThreeShards.Started write = cluster.start(2, "MSET {b}bits 1 {c}other 2");
+      while (write.answer == null) {
+        step(cluster);
+        cluster.clock.advanceMs(20);
+      }
+
+      assertThat(rename.answer).isNull();
+      assertThat(write.text()).isEqualTo("+OK");
+      assertThat(scanner.take()).isEqualTo(":2\r\n");
+
+      while (rename.answer == null) {
+        step(cluster);
+      }
+      scanner.send("DBSIZE"); // before the commit has reached this shard
+      cluster.settle();
+      assertThat(scanner.take()).isEqualTo(":3\r\n");
+    }
+  }
+
+  @Test
+  void aColdHashWhoseFieldsHaveAllExpiredIsAMissingSource() {
+    try (ThreeShards cluster = cluster()) {
+      cluster.local("HSET {a}hash" + repeat(0, 1100, " f%d value"));
+cluster.local("HPEXPIRE {a}hash 500 FIELDS 1100" + repeat(0, 1100, " f%d"));
+      cluster.ownerOf("{a}").node.evictPages("{a}hash");
+      cluster.pass(600);
+
+      assertThat(cluster.exec(2, List.of(), "COPY {a}list {b}one", "COPY {a}hash {b}two").text())
+          .isEqualTo(":1 :0");
+    }
+  }
+
+  @Test
+  void aSmallResultTakesLittleRequestMemory() {
+    try (ThreeShards cluster = cluster()) {
+      cluster.useChunks(200_000);
+      cluster.local("SADD {a}set" + repeat(0, 300, " %01000d"));
+      cluster.local("SADD {b}set" + repeat(0, 300, " %01000d"));
+      cluster.shard(2).results = new RequestMemory(1 << 20);
+      cluster.failOver(2);
+
+      assertThat(cluster.run(2, "SINTER {a}set {b}set {c}few").text()).isEqualTo("m40");
+    }
+  }
+
+  @Test
+  void aReadMaySortInTheDiskReserve() {
+    try (ThreeShards cluster = cluster()) {
+      cluster.shard(2).node.diskShort(true);
+      assertThat(cluster.run(2, "SINTERCARD 2 {a}set {b}set").text()).isEqualTo(":30");
+      cluster.shard(2).node.exhaustDisk();
+      assertThat(cluster.run(2, "SINTERCARD 2 {a}set {b}set").text())
+          .isEqualTo("-" + ErrorText.DISK_RESERVE.text());
     }
   }
 
