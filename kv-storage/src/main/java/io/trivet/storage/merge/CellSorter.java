@@ -99,11 +99,11 @@ final class CellSorter implements AutoCloseable {
   }
 
   /// About the heap of its cells, or of the readers of its runs.
-long heapBytes() {
-return file != null ? memoryBytes : bufferedBytes;
-}
+  long heapBytes() {
+    return file != null ? memoryBytes : bufferedBytes;
+  }
 
-boolean hasFile() {
+  boolean hasFile() {
     return file != null;
   }
 
@@ -136,8 +136,8 @@ boolean hasFile() {
   public void close() throws IOException {
     RunFile spilled = file;
     file = null;
-buffer.clear();
-bufferedBytes = 0;
+    buffer.clear();
+    bufferedBytes = 0;
     if (spilled != null) {
       spilled.close();
     }

@@ -110,11 +110,11 @@ public final class MergeJoin implements AutoCloseable {
   }
 
   /// About the heap that it holds now.
-public long heapBytes() {
-return byMember.heapBytes() + byScore.heapBytes();
-}
+  public long heapBytes() {
+    return byMember.heapBytes() + byScore.heapBytes();
+  }
 
-/// Whether it uses temporary files.
+  /// Whether it uses temporary files.
   public boolean hasFiles() {
     return byMember.hasFile() || byScore.hasFile();
   }

@@ -94,18 +94,18 @@ public final class Claims {
   }
 
   /// Whether anything is claimed exclusively.
-boolean hasExclusive() {
-return exclusiveKeys > 0 || shard == LockMode.EXCLUSIVE;
-}
+  boolean hasExclusive() {
+    return exclusiveKeys > 0 || shard == LockMode.EXCLUSIVE;
+  }
 
-/// A copy with only the keys that are claimed by name.
-Claims withoutShard() {
-Claims named = new Claims().addAll(this);
-named.shard = null;
-return named;
-}
+  /// A copy with only the keys that are claimed by name.
+  Claims withoutShard() {
+    Claims named = new Claims().addAll(this);
+    named.shard = null;
+    return named;
+  }
 
-/// How many keys are claimed by name in exactly this mode.
+  /// How many keys are claimed by name in exactly this mode.
   int keyCount(LockMode mode) {
     return mode == LockMode.EXCLUSIVE ? exclusiveKeys : keys.size() - exclusiveKeys;
   }

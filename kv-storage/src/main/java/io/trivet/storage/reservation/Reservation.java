@@ -23,7 +23,7 @@ public final class Reservation {
   final Consumer<Reservation> onGrant;
   State state = State.WAITING;
   int unavailableShard = NO_SHARD;
-boolean allowsScans;
+  boolean allowsScans;
   private final Reservations table;
 
   Reservation(
@@ -62,22 +62,22 @@ boolean allowsScans;
   }
 
   /// Sets whether scans may pass this reservation, granted or waiting. That is safe while its
-/// transaction cannot have committed. The callbacks of those who are granted run on this thread.
-public void allowScans(boolean isAllowed) {
-table.allowScans(this, isAllowed);
-}
+  /// transaction cannot have committed. The callbacks of those who are granted run on this thread.
+  public void allowScans(boolean isAllowed) {
+    table.allowScans(this, isAllowed);
+  }
 
-/// Whether it admits a command that lists or counts keys.
-boolean isScan() {
-return isAdmission && claims.shard() == LockMode.SHARED;
-}
+  /// Whether it admits a command that lists or counts keys.
+  boolean isScan() {
+    return isAdmission && claims.shard() == LockMode.SHARED;
+  }
 
-/// Whether it and a scan exclude each other.
-boolean excludesScans() {
-return !isAdmission && !allowsScans && claims.hasExclusive();
-}
+  /// Whether it and a scan exclude each other.
+  boolean excludesScans() {
+    return !isAdmission && !allowsScans && claims.hasExclusive();
+  }
 
-/// Marks a granted reservation as overdue: it will last until an unavailable shard returns. All
+  /// Marks a granted reservation as overdue: it will last until an unavailable shard returns. All
   /// requests that wait for it, now or later, are refused. Their callbacks may run on this thread.
   ///
   /// @param shard [#NO_SHARD] removes the mark

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// A command that has met a reservation queues for an *admission*. That excludes reservations until
 /// the command has run again, but neither other commands nor other admissions.
 ///
-/// A waiting scan keeps all later writers out, so a reservation that lasts long can
-/// [let scans pass][Reservation#allowScans].
+/// A waiting scan keeps all later writers out, so a reservation that lasts long can [let scans
+/// pass][Reservation#allowScans].
 ///
 /// A grant takes no slot lock. A transaction that looked at a key earlier may still change it, but
 /// it does so under the key's slot lock, which the holder takes for each of its own accesses.
@@ -77,12 +77,12 @@ public final class Reservations {
   }
 
   /// The same for a transaction that lists or counts keys.
-public synchronized boolean excludesScan(@Nullable Reservation holder) {
-boolean isCounted = holder != null && holder.state == State.GRANTED && holder.excludesScans();
-return granted.excludingScans > (isCounted ? 1 : 0);
-}
+  public synchronized boolean excludesScan(@Nullable Reservation holder) {
+    boolean isCounted = holder != null && holder.state == State.GRANTED && holder.excludesScans();
+    return granted.excludingScans > (isCounted ? 1 : 0);
+  }
 
-private static Claims reservedBy(@Nullable Reservation holder) {
+  private static Claims reservedBy(@Nullable Reservation holder) {
     return (holder != null && holder.state == State.GRANTED && !holder.isAdmission)
         ? holder.claims
         : ClaimCounts.NONE;
@@ -154,21 +154,21 @@ private static Claims reservedBy(@Nullable Reservation holder) {
   }
 
   void allowScans(Reservation request, boolean isAllowed) {
-List<Reservation> next;
-synchronized (this) {
-if (request.allowsScans == isAllowed || request.state == State.RELEASED) {
-return;
-}
-Group group = request.state == State.GRANTED ? granted : waiting;
-group.count(request, -1);
-request.allowsScans = isAllowed;
-group.count(request, 1);
-next = isAllowed && granted.scans + waiting.scans > 0 ? grantWaiting() : List.of();
-}
-next.forEach(each -> each.onGrant.accept(each));
-}
+    List<Reservation> next;
+    synchronized (this) {
+      if (request.allowsScans == isAllowed || request.state == State.RELEASED) {
+        return;
+      }
+      Group group = request.state == State.GRANTED ? granted : waiting;
+      group.count(request, -1);
+      request.allowsScans = isAllowed;
+      group.count(request, 1);
+      next = isAllowed && granted.scans + waiting.scans > 0 ? grantWaiting() : List.of();
+    }
+    next.forEach(each -> each.onGrant.accept(each));
+  }
 
-void markOverdue(Reservation holder, int shard) {
+  void markOverdue(Reservation holder, int shard) {
     List<Reservation> next;
     synchronized (this) {
       unmark(holder);
@@ -195,13 +195,15 @@ void markOverdue(Reservation holder, int shard) {
         "only a granted reservation can be extended",
         reservationCount,
         queue.size());
-    if (excludes(more, holder) || granted.admissions.conflicts(more) || (granted.scans > 0 && more.hasExclusive() && !holder.allowsScans)) {
+    if (excludes(more, holder)
+        || granted.admissions.conflicts(more)
+        || (granted.scans > 0 && more.hasExclusive() && !holder.allowsScans)) {
       return false;
     }
     Claims before = heldPart(holder.claims, more);
     granted.count(holder, -1);
-holder.claims.addAll(more);
-granted.count(holder, 1);
+    holder.claims.addAll(more);
+    granted.count(holder, 1);
     countReserved(
         heldPart(holder.claims, more), 1); // first, for those who read without the monitor
     countReserved(before, -1);
@@ -286,27 +288,29 @@ granted.count(holder, 1);
     private final ClaimCounts reservations = new ClaimCounts();
     private final ClaimCounts admissions = new ClaimCounts();
     private int reservationCount;
-private int scans;
-private int excludingScans;
+    private int scans;
+    private int excludingScans;
 
     void add(Reservation request, int delta) {
-(request.isAdmission ? admissions : reservations).add(countedClaims(request), delta);
-count(request, delta);
-}
+      (request.isAdmission ? admissions : reservations).add(countedClaims(request), delta);
+      count(request, delta);
+    }
 
-/// A scan's claim on the shard is counted in [#scans] instead.
-private static Claims countedClaims(Reservation request) {
-return request.isScan() ? request.claims.withoutShard() : request.claims;
-}
+    /// A scan's claim on the shard is counted in [#scans] instead.
+    private static Claims countedClaims(Reservation request) {
+      return request.isScan() ? request.claims.withoutShard() : request.claims;
+    }
 
-void count(Reservation request, int delta) {
-reservationCount += request.isAdmission ? 0 : delta;
-scans += request.isScan() ? delta : 0;
-excludingScans += request.excludesScans() ? delta : 0;
+    void count(Reservation request, int delta) {
+      reservationCount += request.isAdmission ? 0 : delta;
+      scans += request.isScan() ? delta : 0;
+      excludingScans += request.excludesScans() ? delta : 0;
     }
 
     boolean blocks(Reservation request) {
-      return (excludingScans > 0 && request.isScan()) || (scans > 0 && request.excludesScans()) || reservations.conflicts(countedClaims(request))
+      return (excludingScans > 0 && request.isScan())
+          || (scans > 0 && request.excludesScans())
+          || reservations.conflicts(countedClaims(request))
           || (!request.isAdmission && admissions.conflicts(request.claims));
     }
   }

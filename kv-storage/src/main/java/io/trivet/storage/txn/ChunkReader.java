@@ -43,11 +43,11 @@ public final class ChunkReader {
   }
 
   /// The type of the value.
-public ValueType type() {
-return type;
-}
+  public ValueType type() {
+    return type;
+  }
 
-/// Roughly the size of the value.
+  /// Roughly the size of the value.
   public long bytes() {
     return entry.contentBytes();
   }

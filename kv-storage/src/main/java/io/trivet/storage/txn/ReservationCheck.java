@@ -141,7 +141,9 @@ final class ReservationCheck {
     }
     if (stepScope != null) {
       requireInScope(stepScope.shard() != null);
-    } else if (mode == LockMode.SHARED ? table.excludesScan(holder) : table.excludes(Claims.ofShard(mode), holder)) {
+    } else if (mode == LockMode.SHARED
+        ? table.excludesScan(holder)
+        : table.excludes(Claims.ofShard(mode), holder)) {
       throw new ReservedException(Claims.ofShard(mode));
     }
   }

@@ -26,7 +26,7 @@ final class ReservationsTest {
     Claims claims;
     boolean isAdmission;
     boolean isGranted;
-boolean allowsScans;
+    boolean allowsScans;
     int grants;
     Reservation reservation;
   }
@@ -53,10 +53,10 @@ boolean allowsScans;
       if (some != null && random.nextInt(12) < requests.size()) {
         release(some);
       } else if (some != null && !some.isAdmission && random.nextInt(4) == 0) {
-some.allowsScans = !some.allowsScans;
-some.reservation.allowScans(some.allowsScans);
-grantWaiting();
-} else if (some != null && some.isGranted && !some.isAdmission && random.nextBoolean()) {
+        some.allowsScans = !some.allowsScans;
+        some.reservation.allowScans(some.allowsScans);
+        grantWaiting();
+      } else if (some != null && some.isGranted && !some.isAdmission && random.nextBoolean()) {
         extend(some, claims(random));
       } else {
         request(claims(random), random.nextInt(3) == 0, random.nextInt(4) != 0);
@@ -94,7 +94,8 @@ grantWaiting();
   private void extend(Request holder, Claims more) {
     boolean isFree =
         requests.stream()
-            .noneMatch(other -> other != holder && other.isGranted && conflict(more, claimsAgainst(other, holder)));
+            .noneMatch(other ->
+                other != holder && other.isGranted && conflict(more, claimsAgainst(other, holder)));
     assertThat(holder.reservation.tryExtend(more)).isEqualTo(isFree);
     if (isFree) {
       holder.claims.addAll(more);
@@ -105,10 +106,10 @@ grantWaiting();
     request.reservation.release();
     request.reservation.release();
     requests.remove(request);
-grantWaiting();
-}
+    grantWaiting();
+  }
 
-private void grantWaiting() {
+  private void grantWaiting() {
     for (int i = 0; i < requests.size(); i++) {
       Request waiter = requests.get(i);
       Stream<Request> ahead =
@@ -120,35 +121,40 @@ private void grantWaiting() {
 
   private void check(Claims wanted, Request asker) {
     boolean isExcluded = false;
-boolean isScanExcluded = false;
+    boolean isScanExcluded = false;
     for (Request request : requests) {
       assertThat(request.grants).isEqualTo(request.isGranted ? 1 : 0);
       assertThat(request.reservation.holds(request.claims)).isEqualTo(request.isGranted);
       if (request.isGranted && !request.isAdmission) {
         isExcluded |= request != asker && conflict(wanted, request.claims);
-        isScanExcluded |= request != asker && !request.allowsScans && conflict(Claims.ofShard(SHARED), request.claims);
-assertThat(table.isEmpty()).isFalse();
+        isScanExcluded |=
+            request != asker
+                && !request.allowsScans
+                && conflict(Claims.ofShard(SHARED), request.claims);
+        assertThat(table.isEmpty()).isFalse();
         assertThat(KEYS)
             .allMatch(key -> !request.claims.covers(key, SHARED) || table.mayCover(hash(key)));
       }
     }
     assertThat(table.excludes(wanted, asker == null ? null : asker.reservation))
         .isEqualTo(isExcluded);
-assertThat(table.excludesScan(asker == null ? null : asker.reservation)).isEqualTo(isScanExcluded);
+    assertThat(table.excludesScan(asker == null ? null : asker.reservation))
+        .isEqualTo(isScanExcluded);
   }
 
   private static boolean conflict(Request one, Request other) {
-    return !(one.isAdmission && other.isAdmission) && conflict(claimsAgainst(one, other), claimsAgainst(other, one));
-}
+    return !(one.isAdmission && other.isAdmission)
+        && conflict(claimsAgainst(one, other), claimsAgainst(other, one));
+  }
 
-private static Claims claimsAgainst(Request request, Request other) {
-if (!request.isAdmission || request.claims.shard() != SHARED || !other.allowsScans) {
-return request.claims;
-}
-Claims named = new Claims();
-request.claims.keys().forEach(named::add);
-return named;
-}
+  private static Claims claimsAgainst(Request request, Request other) {
+    if (!request.isAdmission || request.claims.shard() != SHARED || !other.allowsScans) {
+      return request.claims;
+    }
+    Claims named = new Claims();
+    request.claims.keys().forEach(named::add);
+    return named;
+  }
 
   private static boolean conflict(Claims one, Claims other) {
     return Stream.concat(KEYS.stream(), Stream.of(UNNAMED))

@@ -31,7 +31,9 @@ final class ChunkPrefetch {
       for (long from = first.end(); from < wanted.to() && bytes < aheadBytes; ) {
         ValueChunk next = reader.read(from, wanted.to(), wanted.chunkBytes());
         Item item = item(next);
-        chunks.put(new Read(wanted.database(), wanted.key(), from, wanted.to(), wanted.chunkBytes()), item);
+        chunks.put(
+            new Read(wanted.database(), wanted.key(), from, wanted.to(), wanted.chunkBytes()),
+            item);
         bytes += ReplySize.bytes(item.detail());
         from = next.end();
       }

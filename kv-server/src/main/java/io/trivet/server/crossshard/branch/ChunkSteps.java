@@ -21,7 +21,6 @@ import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.txn.ChunkReader;
-
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueChunk;
@@ -42,7 +41,7 @@ final class ChunkSteps implements AutoCloseable {
   private final KeyspaceBranches branches;
   private final Draft draft;
   private final ChunkPrefetch prefetch = new ChunkPrefetch();
-private @Nullable ChunkedResult result;
+  private @Nullable ChunkedResult result;
 
   ChunkSteps(KeyspaceBranches branches, Draft draft) {
     this.branches = branches;
@@ -76,10 +75,16 @@ private @Nullable ChunkedResult result;
       case ChunkOperation.Describe(Operation.Run run) ->
           draft.step(txn, holder, commands.scope(List.of(run)), () -> describe(txn, run));
       case ChunkOperation.Read wanted -> {
-DatabaseKey key = commands.requireHeld(new DatabaseKey(wanted.database(), wanted.key()));
-Item ready = prefetch.take(wanted);
-yield ready != null ? ready : read(txn, holder, key, reader -> prefetch.read(reader, wanted, prefetchBytes(key, reader)));
-}
+        DatabaseKey key = commands.requireHeld(new DatabaseKey(wanted.database(), wanted.key()));
+        Item ready = prefetch.take(wanted);
+        yield ready != null
+            ? ready
+            : read(
+                txn,
+                holder,
+                key,
+                reader -> prefetch.read(reader, wanted, prefetchBytes(key, reader)));
+      }
       case ChunkOperation.Probe(int database, Bytes key, Bytes chunk) ->
           read(
               txn,
@@ -113,7 +118,7 @@ yield ready != null ? ready : read(txn, holder, key, reader -> prefetch.read(rea
   /// The handler of a transfer runs after all if the source is missing, and raises that event
   /// itself.
   private Item describe(OwnedTxn txn, Operation.Run run) {
-prefetch.clear();
+    prefetch.clear();
     ChunkedCommand command = commandOf(run);
     List<Bytes> keys = command.sources().stream().filter(this::owns).toList();
     txn.useDatabase(run.database());
@@ -143,24 +148,25 @@ prefetch.clear();
     return new SourceInfo(type, reader.bytes(), 0, count, 0);
   }
 
-  /// About what it costs to repeat the draft's changes of a key. A staged string is copied for that.
-private long prefetchBytes(DatabaseKey key, ChunkReader reader) {
-long repeatedBytes = draft.bytes() + (reader.type() == ValueType.STRING ? reader.bytes() : 0);
-return draft.changes(key) ? Math.min(repeatedBytes, BranchMemory.maxDraftBytes(branches.budget)) : 0;
-}
+  /// About what it costs to repeat the draft's changes of a key. A staged string is copied for
+  /// that.
+  private long prefetchBytes(DatabaseKey key, ChunkReader reader) {
+    long repeatedBytes = draft.bytes() + (reader.type() == ValueType.STRING ? reader.bytes() : 0);
+    return draft.changes(key)
+        ? Math.min(repeatedBytes, BranchMemory.maxDraftBytes(branches.budget))
+        : 0;
+  }
 
-private Item read(
+  private Item read(
       OwnedTxn txn, Reservation holder, DatabaseKey key, Function<ChunkReader, Item> read) {
-return
-        draft.dryRun(
-            txn,
-            holder,
-            Claims.of(key, LockMode.SHARED),
-            () -> {
-              txn.useDatabase(key.database());
-              return read.apply(new ChunkReader(txn, key.key()));
-            });
-    
+    return draft.dryRun(
+        txn,
+        holder,
+        Claims.of(key, LockMode.SHARED),
+        () -> {
+          txn.useDatabase(key.database());
+          return read.apply(new ChunkReader(txn, key.key()));
+        });
   }
 
   private Item begin(OwnedTxn txn, Reservation holder, ChunkedCommand command, int chunkBytes) {
@@ -178,7 +184,7 @@ return
   }
 
   /// The files of a read may use the disk reserve as a removal does, because they leave nothing.
-private Item build(OwnedTxn txn, ChunkOperation operation) {
+  private Item build(OwnedTxn txn, ChunkOperation operation) {
     ChunkedResult building = Objects.requireNonNull(result, "a result has begun");
     if (building.hasFiles() && branches.services.logRoom().refuses(!building.isForKey())) {
       throw new CommandError(ErrorText.DISK_RESERVE);

@@ -67,12 +67,12 @@ final class ChunkedResult implements AutoCloseable {
     return join == null
         ? operation instanceof ChunkOperation.Write
         : operation instanceof ChunkOperation.Merge && isForKey();
-}
+  }
 
-/// False if it is only a reply.
-boolean isForKey() {
-return command.output() instanceof ChunkedCommand.Store;
-}
+  /// False if it is only a reply.
+  boolean isForKey() {
+    return command.output() instanceof ChunkedCommand.Store;
+  }
 
   /// Whether it uses temporary files.
   boolean hasFiles() {

@@ -360,16 +360,16 @@ final class KeyspaceBranch implements DraftBranch {
   }
 
   @Override
-public void allowScans() {
-if (reservation != null) {
-reservation.allowScans(true);
-}
-}
+  public void allowScans() {
+    if (reservation != null) {
+      reservation.allowScans(true);
+    }
+  }
 
-/// The steps have already waited for memory. Neither that nor a full WAL can refuse the finish.
+  /// The steps have already waited for memory. Neither that nor a full WAL can refuse the finish.
   @Override
   public @Nullable Refusal secureRoom() {
-holder().allowScans(false);
+    holder().allowScans(false);
     boolean isBeyondReserve = setDiskAside(2 * draft.bytes()); // the record and the finish
     Refusal refusal = branches.writeRefusal(draining.onlyDrains());
     if (refusal != null) {

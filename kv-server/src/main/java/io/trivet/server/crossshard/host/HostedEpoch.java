@@ -2,12 +2,12 @@ package io.trivet.server.crossshard.host;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.ShardState;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.server.commit.WriteStalls;
+import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.MalformedTransactionException;
 import io.trivet.server.crossshard.protocol.RecordCodec;
 import io.trivet.server.crossshard.protocol.ShardEnvironment;
@@ -45,8 +45,6 @@ import org.slf4j.LoggerFactory;
 /// the calls.
 public final class HostedEpoch {
   private static final Logger LOG = LoggerFactory.getLogger(HostedEpoch.class);
-
-  
 
   private static final long DRAIN_POLL_NS = MILLISECONDS.toNanos(1);
   private static final long NO_MEMORY_RETRY_NS = MILLISECONDS.toNanos(1_000);
@@ -204,7 +202,8 @@ public final class HostedEpoch {
       return;
     }
     try {
-      shard.start(environment(host.shard() == AttemptId.STANDALONE ? ownRecords(records) : records));
+      shard.start(
+          environment(host.shard() == AttemptId.STANDALONE ? ownRecords(records) : records));
     } catch (MalformedTransactionException e) {
       failed.accept(e);
       return;

@@ -84,7 +84,7 @@ final class Participation {
     this.participant = participant;
     this.id = id;
     this.branch = branch;
-this.openedNs = context.nowNs();
+    this.openedNs = context.nowNs();
     this.connection = context.loopback;
   }
 
@@ -371,9 +371,9 @@ this.openedNs = context.nowNs();
       refuse(late);
     }
     if (isBeforeVote() && context.isDue(openedNs + SCAN_WAIT_NS)) {
-branch.allowScans();
-}
-if (!hasRecord() && connection.isTransferring()) {
+      branch.allowScans();
+    }
+    if (!hasRecord() && connection.isTransferring()) {
       heard();
     }
     if (!isAtHome() && context.isDue(silentAtNs)) {
@@ -389,10 +389,10 @@ if (!hasRecord() && connection.isTransferring()) {
   }
 
   private boolean isBeforeVote() {
-return state == State.HOLDING || state == State.RESERVING || state == State.EXECUTING;
-}
+    return state == State.HOLDING || state == State.RESERVING || state == State.EXECUTING;
+  }
 
-/// A wait for reservations has no limit of its own, because every holder has one.
+  /// A wait for reservations has no limit of its own, because every holder has one.
   private @Nullable Refusal lateness(long timeoutNs) {
     long elapsedNs = context.nowNs() - stateSinceNs;
     return switch (state) {

@@ -207,11 +207,11 @@ final class SimBranch implements LocalBranch {
   }
 
   @Override
-public void allowScans() {
-check(!isReleased, "allows scans after its release");
-}
+  public void allowScans() {
+    check(!isReleased, "allows scans after its release");
+  }
 
-@Override
+  @Override
   public void markOverdue(int shard) {
     check(!isReleased, "is marked after its release");
     overdueShard = shard;

@@ -179,7 +179,7 @@ final class ChunkingTest {
   void aColdHashWhoseFieldsHaveAllExpiredIsAMissingSource() {
     try (ThreeShards cluster = cluster()) {
       cluster.local("HSET {a}hash" + repeat(0, 1100, " f%d value"));
-cluster.local("HPEXPIRE {a}hash 500 FIELDS 1100" + repeat(0, 1100, " f%d"));
+      cluster.local("HPEXPIRE {a}hash 500 FIELDS 1100" + repeat(0, 1100, " f%d"));
       cluster.ownerOf("{a}").node.evictPages("{a}hash");
       cluster.pass(600);
 

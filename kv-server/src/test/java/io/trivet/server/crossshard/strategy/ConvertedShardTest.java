@@ -25,7 +25,9 @@ final class ConvertedShardTest {
       cluster.failOver(1);
       cluster.settle();
 
-      assertThat(converted.deleted).as("home's draft has another key than a participant's").isEmpty();
+      assertThat(converted.deleted)
+          .as("home's draft has another key than a participant's")
+          .isEmpty();
       cluster.pass(200);
       assertThat(cluster.sent).isEmpty();
       assertThat(cluster.local("EXISTS {b}second")).isEqualTo(":1");

@@ -1,8 +1,5 @@
 package io.trivet.server.crossshard.strategy;
 
-import java.util.stream.Stream;
-import java.util.ArrayList;
-import io.trivet.server.crossshard.protocol.TransactionRecord;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.server.command.ChunkLimits;
@@ -17,6 +14,7 @@ import io.trivet.server.crossshard.protocol.ShardTransactions;
 import io.trivet.server.crossshard.protocol.TransactionFrame;
 import io.trivet.server.crossshard.protocol.TransactionLimits;
 import io.trivet.server.crossshard.protocol.TransactionMonitor;
+import io.trivet.server.crossshard.protocol.TransactionRecord;
 import io.trivet.server.crossshard.protocol.Transport;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
@@ -25,12 +23,14 @@ import io.trivet.storage.draft.DraftBatches;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /// A shard with a real keyspace and the real commit protocol. Every frame is durable at once.
 final class ShardFixture implements ShardLog, AgentScheduler {
@@ -108,7 +108,8 @@ final class ShardFixture implements ShardLog, AgentScheduler {
 
   @Override
   public List<Bytes> records() {
-    return Stream.concat(records.values().stream(), restored.stream().map(RecordCodec::encode)).toList();
+    return Stream.concat(records.values().stream(), restored.stream().map(RecordCodec::encode))
+        .toList();
   }
 
   @Override
