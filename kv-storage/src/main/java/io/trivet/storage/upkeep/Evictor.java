@@ -69,6 +69,10 @@ public final class Evictor implements ReadRoom {
 
   private static final long LONGEST_PATIENT_WAIT_MS = 60_000;
 
+  /// The same for a write. Only time in which other keys are evicted counts, so that a slow
+  /// checkpoint alone refuses nothing.
+  private static final long LONGEST_WRITE_WAIT_MS = 20_000;
+
   /// The system needs some time to tell what the process takes.
   static final long LOOK_MS = 20;
 
@@ -102,9 +106,9 @@ public final class Evictor implements ReadRoom {
   private boolean isSparing = true;
   private long lookedMs;
   private long seenPageReads;
-  private MemoryWaits.@Nullable Wait firstWait;
-  private long firstSinceMs;
-  private long firstWaitedMs;
+  private long seenGoneKeys;
+  private long evictingUntilMs;
+  private long lastStepMs;
 
   /// @param usedBytes memory of all keys and values
   /// @param maxBytes what the operator allows of it; 0: no limit
@@ -405,7 +409,7 @@ public final class Evictor implements ReadRoom {
 
   private boolean isOverdue(MemoryWaits.Wait wait) {
     long longestMs = wait.isPatient() ? LONGEST_PATIENT_WAIT_MS : LONGEST_READ_WAIT_MS;
-    return wait.isRead() && firstWaitedMs >= longestMs && wait.equals(firstWait);
+    return waits.blockedMs(wait) >= (wait.isRead() ? longestMs : LONGEST_WRITE_WAIT_MS);
   }
 
   /// Forgets that keys are absent, as far as memory needs it.
@@ -440,12 +444,7 @@ public final class Evictor implements ReadRoom {
   /// waited.
   void look(long nowMs) {
     keyspace.nativePages().freeDeferred();
-    MemoryWaits.Wait next = waits.first();
-    if (next == null || !next.equals(firstWait) || nowMs < firstSinceMs || awaitsCopy(next)) {
-      firstWait = next;
-      firstSinceMs = nowMs;
-    }
-    firstWaitedMs = nowMs - firstSinceMs;
+    countBlockedTime(nowMs);
     if (Math.abs(nowMs - lookedMs) >= LOOK_MS) {
       lookedMs = nowMs;
       memory.look(usedBytes.getAsLong(), keyspace.heapBytes());
@@ -453,10 +452,23 @@ public final class Evictor implements ReadRoom {
     collections.update(policy, nowMs);
   }
 
+  private void countBlockedTime(long nowMs) {
+    long gone = goneKeys();
+    if (gone != seenGoneKeys) {
+      seenGoneKeys = gone;
+      evictingUntilMs = nowMs + PATIENCE_MS;
+    }
+    MemoryWaits.Wait blocked = waits.blocked();
+    if (blocked != null && !awaitsCopy(blocked) && (blocked.isRead() || nowMs < evictingUntilMs)) {
+      waits.addBlockedTime(blocked, Math.max(0, nowMs - lastStepMs));
+    }
+    lastStepMs = nowMs;
+  }
+
   /// Nothing becomes clean while a checkpoint copies a renamed collection, which can take minutes
   /// (ADR 0077). A standby that stopped waiting would apply frames until it ran out of memory.
   private boolean awaitsCopy(MemoryWaits.Wait wait) {
-    return wait.isReplay()
+    return (wait.isReplay() || !wait.isRead())
         && isCheckpointing
         && (keyspace.transfers().hasPending() || keyspace.transfers().isBatchOpen());
   }

@@ -4,6 +4,7 @@ import io.trivet.storage.memory.MemoryFullException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -21,6 +22,11 @@ final class MemoryWaits {
   private final Deque<Wait> waits = new ArrayDeque<>(); // Threads: under its own lock
   private volatile @Nullable Wait first;
   private boolean isClosed;
+
+  /// How long each has been at the head of the queue without room; under the same lock.
+  private final IdentityHashMap<Wait, Long> blockedMs = new IdentityHashMap<>();
+
+  private volatile @Nullable Wait blocked;
   private final LongAdder ended = new LongAdder();
 
   /// Whether there is room for a wait beside what was promised to others just now.
@@ -65,6 +71,25 @@ final class MemoryWaits {
     return first;
   }
 
+  /// The wait at which the last [#settle] stopped, or null. Reads may have overtaken it since.
+  @Nullable Wait blocked() {
+    return blocked;
+  }
+
+  /// Adds to the time for which a wait has been [#blocked].
+  void addBlockedTime(Wait wait, long ms) {
+    synchronized (waits) {
+      blockedMs.merge(wait, ms, Long::sum);
+    }
+  }
+
+  /// The time that [#addBlockedTime] has added to a wait.
+  long blockedMs(Wait wait) {
+    synchronized (waits) {
+      return blockedMs.getOrDefault(wait, 0L);
+    }
+  }
+
   /// Ends the waits for which there is room now.
   ///
   /// @param isHopeless whether there will be none for a wait: it is refused
@@ -90,7 +115,10 @@ final class MemoryWaits {
           isServing = false;
         }
       }
-      first = waits.peekFirst();
+      served.forEach(blockedMs::remove);
+      refused.forEach(blockedMs::remove);
+      blocked = waits.peekFirst();
+      first = blocked;
     }
     ended.add((long) served.size() + refused.size());
     served.forEach(wait -> wait.end.accept(null));

@@ -1,0 +1,104 @@
+package io.trivet.storage.upkeep;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.trivet.storage.checkpoint.SimCheckpoint;
+import io.trivet.storage.memory.MemoryBudget;
+import io.trivet.storage.memory.MemoryFullException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// A request can pin so much that its own wait for memory cannot succeed. That wait must end even
+/// while other clients keep eviction and checkpoints busy.
+final class MemoryWaitTimeoutTest {
+
+  private static final long MAX_BYTES = 1 << 20;
+  private static final long STEP_MS = 5_000;
+
+  private final SimCheckpoint node = new SimCheckpoint();
+  private final List<String> ended = new ArrayList<>();
+  private long pinnedBytes = MAX_BYTES * 3 / 4;
+  private long nowMs;
+  private Runnable whileWaiting = () -> {};
+  private final Evictor evictor =
+      new Evictor(
+          node.recovery.keyspace(),
+          () -> pinnedBytes,
+          MAX_BYTES,
+          MemoryBudget.unlimited().share(),
+          () -> whileWaiting.run(),
+          () -> true);
+
+  MemoryWaitTimeoutTest() throws IOException {}
+
+  @AfterEach
+  void close() {
+    evictor.close();
+    node.close();
+  }
+
+  @Test
+  void aWriteThatEvictionDoesNotHelpStopsBlockingTheOthers() throws IOException {
+    await("large", MAX_BYTES / 2);
+    pinnedBytes += MAX_BYTES;
+    await("small", 100);
+    pinnedBytes -= MAX_BYTES;
+
+    while (ended.isEmpty() && nowMs < 40_000) {
+      node.set("other", "value");
+      node.checkpoint();
+      step();
+    }
+
+    assertThat(ended).containsExactlyInAnyOrder("large refused at 20000", "small served at 20000");
+  }
+
+  @Test
+  void aWriteOutwaitsASlowCheckpoint() throws IOException {
+    node.set("dirty", "value");
+    await("large", MAX_BYTES / 2);
+    while (nowMs < 60_000) {
+      step();
+    }
+    node.checkpoint();
+    step();
+    pinnedBytes = 0;
+    step();
+
+    assertThat(ended).containsExactly("large served at 65000");
+  }
+
+  @Test
+  void laterReadsDoNotRestartTheTimeOfARead() {
+    pinnedBytes = MAX_BYTES + 1;
+    whileWaiting =
+        () -> {
+          whileWaiting = this::step;
+          while (evictor.isAwaited() && nowMs < 60_000) {
+            assertThat(evictor.awaitRoomToRead(false)).isTrue();
+          }
+          evictor.close();
+        };
+
+    assertThatThrownBy(() -> evictor.take(MAX_BYTES, false))
+        .hasCauseInstanceOf(MemoryFullException.class);
+    assertThat(nowMs).isEqualTo(10_000 + STEP_MS);
+  }
+
+  private void await(String name, long bytes) {
+    evictor.await(
+        bytes,
+        false,
+        refusal -> ended.add(name + (refusal == null ? " served at " : " refused at ") + nowMs));
+  }
+
+  private void step() {
+    var _ = evictor.step(new SplittableRandom(1), nowMs);
+    nowMs += STEP_MS;
+  }
+}
