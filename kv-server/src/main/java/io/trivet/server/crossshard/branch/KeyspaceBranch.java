@@ -7,6 +7,7 @@ import io.trivet.server.crossshard.protocol.MalformedTransactionException;
 import io.trivet.server.crossshard.protocol.Outcome;
 import io.trivet.server.crossshard.protocol.Refusal;
 import io.trivet.server.crossshard.protocol.Watch;
+import io.trivet.server.crossshard.step.Operation;
 import io.trivet.server.crossshard.step.StepCodec;
 import io.trivet.server.execute.DrainRule;
 import io.trivet.server.reply.ErrorText;
@@ -222,7 +223,9 @@ final class KeyspaceBranch implements DraftBranch {
     if (!fits(memory.holdStep(commands.length(), content.operations().size()), refused)) {
       return;
     }
-    clock.executing();
+    if (!content.operations().stream().allMatch(Operation.AdvanceClock.class::isInstance)) {
+      clock.executing(); // TIME claims no key, so the branch's time may still be from before a wait
+    }
     StepExecution step =
         new StepExecution(
             branches,

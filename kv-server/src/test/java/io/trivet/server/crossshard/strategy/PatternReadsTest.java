@@ -12,6 +12,26 @@ import org.junit.jupiter.api.Test;
 /// SORT with patterns needs memory for its elements and weights, not for all that GET could name.
 final class PatternReadsTest {
   @Test
+  void concurrentSortsIgnoreExpiredAndMistypedWeights() {
+    try (ThreeShards cluster = new ThreeShards()) {
+      cluster.local("RPUSH tags a b c");
+      cluster.local("SET w{a} 5");
+      cluster.local("SET w{b} 9 PX 10");
+      cluster.local("SADD w{c} 7");
+      cluster.pass(50);
+
+      var first = cluster.start(1, "SORT_RO tags BY w{*}");
+      var second = cluster.start(3, "SORT_RO tags BY w{*} DESC GET w{*}");
+      var stored = cluster.start(2, "SORT tags BY w{*} STORE tags");
+      cluster.pass(500);
+
+      assertThat(first.text()).isEqualTo("b c a");
+      assertThat(second.text()).isEqualTo("5 $-1 $-1");
+      assertThat(stored.text()).isEqualTo(":3");
+    }
+  }
+
+  @Test
   void fetchesWeightsInBatchesAndValuesOnlyWithinTheLimit() {
     try (ThreeShards cluster = new ThreeShards()) {
       cluster.local(

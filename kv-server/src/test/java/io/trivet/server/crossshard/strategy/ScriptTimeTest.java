@@ -7,6 +7,7 @@ import io.trivet.server.crossshard.protocol.TransactionMessage;
 import io.trivet.server.receipt.Receipt;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -30,11 +31,27 @@ final class ScriptTimeTest {
 
   /// Starts a script that only reads TIME, at a home whose clock is so far ahead.
   private void readTime(int home, long aheadMs, String first, String second) {
+    start(
+        home,
+        first,
+        second,
+        (rounds, call, done) ->
+            rounds.readTime(
+                call.request().words(3, 5),
+                () -> (cluster.clock.wallMs() + aheadMs) * 1_000,
+                time -> {
+                  seenMs.add(((Reply.Int64) time.getFirst()).value() / 1_000 - startMs);
+                  done.accept(Reply.OK);
+                },
+                done));
+  }
+
+  private void start(int home, String first, String second, Body body) {
     ShardFixture shard = cluster.shard(home);
     var _ =
         shard.requests.start(
             cluster.single(0, Request.of("EVAL", "", "2", first, second)),
-            new TimeScript(aheadMs),
+            new FakeScript(body),
             shard.results.lease(),
             Receipt.NONE,
             _ -> {});
@@ -63,12 +80,40 @@ final class ScriptTimeTest {
     assertThat(seenMs).singleElement().matches(ms -> ms >= 2_000);
   }
 
-  private final class TimeScript implements HomeScripts {
-    private final long aheadMs;
+  @Test
+  void expiryCountsFromTheEndOfAWaitThatCameBeforeTime() {
+    cluster.isLost = TransactionMessage.Commit.class::isInstance;
+    cluster.run(1, "MSET {b} 1 {a} 1");
+    start(
+        3,
+        "{c}",
+        "{a}",
+        (rounds, call, done) -> {
+          Runnable set = () -> run(rounds, "SET {c} 1 EX 3", done);
+          List<Bytes> keys = call.request().words(3, 5);
+          run(
+              rounds,
+              "GET {a}",
+              _ -> rounds.readTime(keys, cluster.clock::wallUs, _ -> set.run(), done));
+        });
+    cluster.pass(3_500);
+    cluster.isLost = _ -> false;
+    cluster.pass(300);
 
-    TimeScript(long aheadMs) {
-      this.aheadMs = aheadMs;
-    }
+    assertThat(cluster.local("TTL {c}")).isEqualTo(":3");
+  }
+
+  private void run(ScriptRounds rounds, String line, Consumer<Reply> done) {
+    Request request = Request.of(line.split(" "));
+    var command = new ScriptRounds.Command(0, cluster.spec(request), request);
+    rounds.run(List.of(command), false, false, replies -> done.accept(replies.getFirst()), done);
+  }
+
+  private interface Body {
+    void run(ScriptRounds rounds, Call call, Consumer<Reply> done);
+  }
+
+  private record FakeScript(Body body) implements HomeScripts {
 
     @Override
     public void beginAttempt(Runnable ready) {
@@ -78,14 +123,7 @@ final class ScriptTimeTest {
     @Override
     public void start(
         ScriptRounds rounds, Call call, Consumer<Reply> done, Consumer<Reply> failed) {
-      rounds.readTime(
-          call.request().words(3, 5),
-          () -> (cluster.clock.wallMs() + aheadMs) * 1_000,
-          time -> {
-            seenMs.add(((Reply.Int64) time.getFirst()).value() / 1_000 - startMs);
-            done.accept(Reply.OK);
-          },
-          failed);
+      body.run(rounds, call, done);
     }
 
     @Override
