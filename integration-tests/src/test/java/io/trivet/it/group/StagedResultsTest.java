@@ -109,6 +109,29 @@ final class StagedResultsTest {
     }
   }
 
+  @Test
+  void aFullCacheMakesRoomForARequestThatUsesTheWholeKeyspace(@TempDir Path root)
+      throws IOException {
+    try (ProcessCluster node =
+        new ProcessCluster(root).options("--maxmemory=24mb", "--maxmemory-policy=volatile-lru")) {
+      node.launchSingle(1);
+      node.awaitAnswer(1);
+      try (Wire wire = node.connect(1)) {
+        fill(wire, "set");
+        for (int i = 0; i < 240; i++) {
+          wire.call("SETEX", "cached" + i, "1000", "x".repeat(100_000));
+        }
+        String script =
+            "return redis.call('SUNIONSTORE', 'one', 'set', redis.call('KEYS', 's*')[1])";
+        assertThat(wire.call("EVAL", script, "0").text()).isEqualTo(ALL);
+        for (String line : List.of("MULTI", "DBSIZE", "SUNIONSTORE two set set", "EXEC")) {
+          assertThat(wire.call(line.split(" ")).isError()).as(line).isFalse();
+        }
+        assertThat(call(wire, "SCARD two")).isEqualTo(ALL);
+      }
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"maxmemory 5mb", "persistence none"})
   void theCopiesOfAGroupAgreeAfterAFailover(String setting, @TempDir Path root) throws IOException {

@@ -2,9 +2,11 @@ package io.trivet.server.command;
 
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.server.config.MaxMemoryPolicy;
 import io.trivet.server.config.MemoryOptions;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ServerAccess;
+import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.txn.ChunkReader;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -48,6 +50,17 @@ public record ChunkLimits(long wholeBytes) {
   public static long memoryBytes(ServerAccess server) {
     long limit = server.storage().keyspaceLimitBytes();
     return limit > 0 ? limit : Long.MAX_VALUE;
+  }
+
+  /// Whether memory is freed only by deleting keys. A reservation of the whole shard prevents that.
+  public static boolean isCache(ServerAccess server) {
+    return server.config().get(MemoryOptions.MAXMEMORY_POLICY) != MaxMemoryPolicy.NOEVICTION;
+  }
+
+  /// The limits where chunks are only for results that the heap may have no room for.
+  public ChunkLimits asLastResort() {
+    return new ChunkLimits(
+        Math.max(wholeBytes, Math.min(RequestBudget.REPLY_BYTES, MAX_WHOLE_BYTES)));
   }
 
   /// Up to this size, sending the sources whole is faster than merging their chunks.

@@ -171,8 +171,16 @@ public final class CommandExecutor {
     ChunkLimits limits = ChunkLimits.of(session.server());
     return limits != null
         && limits.areExceededBy(command, txn)
+        && (!mayPreventEviction(session, call) || limits.asLastResort().areExceededBy(command, txn))
         && QueueExecution.isRepeatable(session.transaction())
         && CrossShardRules.mayRestartInOwnShard(session);
+  }
+
+  /// A restarted request that uses KEYS or the like reserves all keys, so a full cache could make
+  /// no room for its result.
+  private static boolean mayPreventEviction(Session session, Call call) {
+    return ChunkLimits.isCache(session.server())
+        && (call.script() != null || CrossShardRules.reservesAllShards(session.transaction()));
   }
 
   private static void apply(OwnedTxn txn, Caller caller, Call call) {

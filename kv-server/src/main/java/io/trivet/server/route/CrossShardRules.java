@@ -138,7 +138,7 @@ public final class CrossShardRules {
   }
 
   /// Whether a queued command needs all shards.
-  static boolean reservesAllShards(Transaction transaction) {
+  public static boolean reservesAllShards(Transaction transaction) {
     for (Transaction.Queued queued : transaction.queued()) {
       if (ShardStrategy.usesAllShards(queued.spec(), queued.request())) {
         return true;

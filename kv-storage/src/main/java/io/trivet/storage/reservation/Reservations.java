@@ -60,6 +60,11 @@ public final class Reservations {
     return reservationCount == 0;
   }
 
+  /// Whether a granted reservation covers the whole shard; one volatile read.
+  public boolean coversShard() {
+    return wholeShardCount > 0;
+  }
+
   /// False if no granted reservation covers a key with this [KeyHash]; takes no lock.
   public boolean mayCover(long keyHash) {
     return wholeShardCount > 0 || buckets.get(bucket(keyHash)) > 0;

@@ -35,6 +35,16 @@ final class StagingThrottle {
 
   /// Calls one of the two, unless the branch is released first.
   void await(Runnable ready, Consumer<Refusal> refused) {
+    if (!branches.reservations.coversShard() || !ChunkLimits.isCache(branches.server)) {
+      awaitMemory(ready, refused);
+    } else if (branches.services.memoryRoom().isFor(0, false)) {
+      awaitLog(ready, refused);
+    } else { // nothing can be evicted, and all other writes would wait too
+      refused.accept(KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY));
+    }
+  }
+
+  private void awaitMemory(Runnable ready, Consumer<Refusal> refused) {
     long headroomBytes =
         Math.min(MAX_HEADROOM_BYTES, ChunkLimits.memoryBytes(branches.server) / HEADROOM_DIVISOR);
     branches
