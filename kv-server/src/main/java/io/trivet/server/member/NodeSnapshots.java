@@ -1,5 +1,8 @@
 package io.trivet.server.member;
 
+import io.trivet.server.crossshard.host.PartialDrafts;
+import io.trivet.storage.draft.CommittedDraft;
+import java.util.List;
 import io.trivet.server.process.Machine;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.member.Storage;
@@ -75,11 +78,23 @@ final class NodeSnapshots implements AutoCloseable {
     Path folder = storage.imageDirectory(0);
     RealDisk.deleteAt(folder);
     try (Snapshot snapshot =
-        SnapshotMaker.ofRunning(storage, committedSequence, folder, settings)) {
+        finishDrafts(SnapshotMaker.ofRunning(storage, committedSequence, folder, settings))) {
       reader.visit(snapshot);
     } finally {
       RealDisk.deleteAt(folder);
     }
+  }
+
+  /// The commit point may be between two batches of an acknowledged transaction (T14).
+  private Snapshot finishDrafts(Snapshot snapshot) throws IOException {
+    List<CommittedDraft> drafts;
+    try {
+      drafts = PartialDrafts.in(snapshot.transactionRecords());
+    } catch (IOException e) {
+      snapshot.close();
+      throw e;
+    }
+    return drafts.isEmpty() ? snapshot : SnapshotMaker.withDrafts(snapshot, drafts, settings);
   }
 
   /// Each large collection that was changed since the last checkpoint comes to the heap a second
