@@ -13,6 +13,7 @@ final class CheckpointMeter {
   private boolean isAwaiting;
   private long entries;
   private long deletions;
+  private boolean hasChangedCollections;
   private long rows;
   private long bytes;
 
@@ -26,6 +27,7 @@ final class CheckpointMeter {
     isAwaiting = false;
     entries = 0;
     deletions = 0;
+    hasChangedCollections = false;
     rows = 0;
     bytes = 0;
   }
@@ -33,6 +35,12 @@ final class CheckpointMeter {
   void countEntries(DirtyBatch written) {
     entries += written.entries();
     deletions += written.deletions();
+    hasChangedCollections |= written.hasCollectionRows();
+  }
+
+  /// Whether this checkpoint has deleted keys, or changed large collections as pops and trims do.
+  boolean mayHaveDeletedRows() {
+    return deletions > 0 || hasChangedCollections;
   }
 
   /// The stored keys that this checkpoint has deleted so far.

@@ -644,7 +644,7 @@ public final class Checkpointer {
     residence.forgetDeadSpaces(buried);
     idleCompaction.checkpointed(meter.deletions(), !buried.isEmpty());
     boolean wasDiskFull = clock.monotonicNs() - reclaimUntilNs < 0;
-    if (wasDiskFull && (meter.deletions() > 0 || !buried.isEmpty())) {
+    if (wasDiskFull && (meter.mayHaveDeletedRows() || !buried.isEmpty())) {
       store.reclaim(); // while writes are refused, no later flush would start a compaction
     }
     droppedRows.step(manifest.slots()); // under load there is no other time between checkpoints
