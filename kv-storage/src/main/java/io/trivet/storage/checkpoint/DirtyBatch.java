@@ -1,5 +1,6 @@
 package io.trivet.storage.checkpoint;
 
+import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.memory.Native;
@@ -55,7 +56,7 @@ final class DirtyBatch implements DirtySink {
   private long entries;
   private long deletions;
   private boolean isExtended;
-  private boolean hasStagingRows;
+  private boolean needsFormat4;
 
   /// Changed pages, and the name of their collection's rows.
   ///
@@ -134,7 +135,7 @@ final class DirtyBatch implements DirtySink {
 
   /// The [CheckpointManifest#rowVersion] that its rows need.
   int rowVersion() {
-    return hasStagingRows
+    return needsFormat4
         ? CheckpointManifest.WITH_STAGING
         : isExtended ? CheckpointManifest.EXTENDED : 0;
   }
@@ -151,7 +152,7 @@ final class DirtyBatch implements DirtySink {
     entries = 0;
     deletions = 0;
     isExtended = false;
-    hasStagingRows = false;
+    needsFormat4 = false;
   }
 
   @Override
@@ -165,7 +166,7 @@ final class DirtyBatch implements DirtySink {
     CollectionValue collection = content.collection();
     isExtended |= kind.needsPeerVersion3() || (collection != null && collection.hasPageRows());
     isExtended |= place.space() == Space.RECORDS_ID;
-    hasStagingRows |= place.space() == Space.STAGING_ID;
+    needsFormat4 |= place.space() == Space.STAGING_ID || (place.space() == Space.RECORDS_ID && place.slot() == TransactionRecords.PROGRESS_SLOT);
     int at = rows.put(key.array(), key.length(), EntryRow.HEADER_BYTES + content.length());
     EntryRow.writeHeader(rows.array(), at, entryVersion, kind, expiresAtMs);
     Native.copyOut(content.address(), rows.array(), at + EntryRow.HEADER_BYTES, content.length());
@@ -191,7 +192,7 @@ final class DirtyBatch implements DirtySink {
       deleteRows(rows, place);
     }
     isExtended |= place.space() == Space.RECORDS_ID;
-    hasStagingRows |= place.space() == Space.STAGING_ID;
+    needsFormat4 |= place.space() == Space.STAGING_ID;
     long chunksVersion = value.chunksVersion();
     boolean isWhole = chunksVersion == entryVersion;
     key.pieces(place.space(), place.slot(), place.keyAddress(), place.keyLength(), chunksVersion);

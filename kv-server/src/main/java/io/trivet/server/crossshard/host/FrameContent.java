@@ -1,5 +1,6 @@
 package io.trivet.server.crossshard.host;
 
+import java.util.ArrayList;
 import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.LogPosition;
 import io.trivet.server.crossshard.protocol.RecordCodec;
@@ -65,7 +66,9 @@ final class FrameContent {
       removed = List.of();
     } else if (continuesDraft()) {
       TransactionRecords.ofProgress(txn).remove(RecordCodec.key(applied.attempt()));
-      removed = isAtHome() ? List.of(RecordCodec.homeDraftKey(applied.attempt())) : deleted;
+      // Data that was taken out of its cluster no longer knows whether it was home.
+      removed = new ArrayList<>(deleted);
+      removed.add(RecordCodec.homeDraftKey(applied.attempt()));
     }
     TransactionRecords records = new TransactionRecords(txn);
     records.requireKnown(removed);

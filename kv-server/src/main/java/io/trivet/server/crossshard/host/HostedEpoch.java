@@ -1,5 +1,8 @@
 package io.trivet.server.crossshard.host;
 
+import java.util.Set;
+import java.util.HashSet;
+import io.trivet.server.crossshard.protocol.TransactionRecord;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.trivet.raft.GroupConfig;
@@ -218,11 +221,19 @@ public final class HostedEpoch {
     started.run();
   }
 
-  /// Data that comes from a cluster may have records whose other shards do not exist here.
+  /// Data that comes from a cluster may have records whose other shards do not exist here. A
+  /// partly applied draft is finished without them (T14).
   private static List<Bytes> ownRecords(List<Bytes> records) throws MalformedTransactionException {
+    Set<AttemptId> partlyApplied = new HashSet<>();
+    for (Bytes record : records) {
+      if (RecordCodec.decode(record) instanceof TransactionRecord.Progress progress) {
+        partlyApplied.add(progress.attempt());
+      }
+    }
     List<Bytes> own = new ArrayList<>();
     for (Bytes record : records) {
-      if (RecordCodec.decode(record).attempt().home() == AttemptId.STANDALONE) {
+      TransactionRecord decoded = RecordCodec.decode(record);
+      if (partlyApplied.contains(decoded.attempt()) && !(decoded instanceof TransactionRecord.Decision)) {
         own.add(record);
       }
     }

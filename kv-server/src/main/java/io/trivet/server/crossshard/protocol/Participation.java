@@ -277,7 +277,7 @@ final class Participation {
   }
 
   private void acknowledge() {
-    if (!isAtHome()) {
+    if (!isAtHome() && context.shard() != AttemptId.STANDALONE) {
       participant.acknowledge(id);
     }
   }
