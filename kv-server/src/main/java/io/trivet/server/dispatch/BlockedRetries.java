@@ -1,5 +1,6 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.Permissions;
@@ -139,6 +140,10 @@ final class BlockedRetries {
   }
 
   private void retryWhenAdmitted(Client client, BlockedCall waiting, Claims claims) {
+    if (TransactionRecords.hasUnreservedProgress(txn.keyspace())) {
+      blocking.postpone(client, waiting);
+      return;
+    }
     BlockedCall again =
         blocking.suspended(client, waiting.call(), waiting.handler(), waiting.deadlineNs());
     for (Bytes key : waiting.keys()) {

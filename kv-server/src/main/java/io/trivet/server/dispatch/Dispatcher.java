@@ -101,7 +101,7 @@ public final class Dispatcher implements AutoCloseable {
     this.coldWaits =
         new ColdWaits(services.coldLoader(), services.memoryRoom(), residence, txn.random());
     this.backpressure = new Backpressure(services, coldWaits);
-    this.reservationWaits = new ReservationWaits(txn.keyspace().reservations());
+    this.reservationWaits = new ReservationWaits(txn.keyspace(), services.clock());
     this.remoteCalls = new RemoteCalls(services);
     this.crossShard = new CrossShardCalls(services, home, refusals);
     this.blocking = new BlockedClients(services, this::retry);

@@ -1,5 +1,10 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.storage.txn.TransactionRecords;
+import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.time.Clock;
+import io.trivet.server.thread.RootTask;
+import java.util.concurrent.TimeUnit;
 import io.trivet.server.execute.Client;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -17,20 +22,32 @@ import org.jspecify.annotations.Nullable;
 /// the request again when that is granted. The admission ends with this attempt, so that a client
 /// which then waits for anything else keeps no reservation out.
 ///
+/// A standby has no reservations. Its clients poll for the last batch of a partly applied draft (T14).
+///
 /// Threads: the event loop's.
 final class ReservationWaits {
+  private static final long DRAFT_POLL_MS = 5;
+
+  /// After this time, a standby's client is better served by the primary.
+  private static final long DRAFT_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+
   /// The request of one client.
   private static final class Wait {
     private final Claims claims = new Claims();
     private @Nullable Reservation admission;
     private boolean isQueued;
+    private boolean hasTimedOut;
   }
 
+  private final Keyspace keyspace;
+  private final Clock clock;
   private final Reservations reservations;
   private final IdentityHashMap<Client, Wait> waits = new IdentityHashMap<>();
 
-  ReservationWaits(Reservations reservations) {
-    this.reservations = reservations;
+  ReservationWaits(Keyspace keyspace, Clock clock) {
+    this.keyspace = keyspace;
+    this.clock = clock;
+    this.reservations = keyspace.reservations();
   }
 
   /// Whether the client's admission is yet to be granted.
@@ -42,6 +59,9 @@ final class ReservationWaits {
   /// Why the request that the client gives now must not wait any longer, or null.
   @Nullable CommandError failure(Client client) {
     Wait wait = waits.isEmpty() ? null : waits.get(client);
+    if (wait != null && wait.hasTimedOut) {
+      return new CommandError(ErrorText.LOADING);
+    }
     Reservation admission = wait == null ? null : wait.admission;
     int shard = admission == null ? Reservation.NO_SHARD : admission.unavailableShard();
     return shard == Reservation.NO_SHARD ? null : new CommandError(ErrorText.SHARD_DOWN, shard);
@@ -52,9 +72,28 @@ final class ReservationWaits {
     Wait wait = waits.computeIfAbsent(client, _ -> new Wait());
     release(wait);
     wait.isQueued = true;
+    if (TransactionRecords.hasUnreservedProgress(keyspace)) {
+      pollLater(client, wait, clock.monotonicNs() + DRAFT_WAIT_NS);
+      return;
+    }
     wait.admission =
         reservations.admit(
             wait.claims.addAll(claims), granted -> client.onLoop(() -> resume(client, wait)));
+  }
+
+  private void pollLater(Client client, Wait wait, long deadlineNs) {
+    Runnable poll = RootTask.of(() -> poll(client, wait, deadlineNs));
+    var _ = client.loop().schedule(poll, DRAFT_POLL_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private void poll(Client client, Wait wait, long deadlineNs) {
+    boolean isPartial = TransactionRecords.hasUnreservedProgress(keyspace);
+    if (isPartial && clock.monotonicNs() - deadlineNs < 0) {
+      pollLater(client, wait, deadlineNs);
+    } else {
+      wait.hasTimedOut = isPartial;
+      resume(client, wait);
+    }
   }
 
   private void resume(Client client, Wait wait) {

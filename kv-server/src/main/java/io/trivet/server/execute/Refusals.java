@@ -103,15 +103,8 @@ public final class Refusals {
     }
   }
 
-  /// Refuses a write that was admitted, and found that the node may write no more; or a read that
-  /// has met a partly applied transaction on a standby (T14).
+  /// Refuses a write that was admitted, and found that the node may write no more.
   public void refuseLate(Session session, CommandSpec spec) {
-    if (session.server().group().serving() instanceof ServingState.Standby
-        && session.entrance() == Entrance.MEMBER
-        && spec.has(CommandFlag.READONLY)) {
-      refuse(session, spec, new CommandError(ErrorText.LOADING));
-      return;
-    }
     boolean isPrimary = session.server().group().serving() instanceof ServingState.TooFewCopies;
     refuse(
         session,

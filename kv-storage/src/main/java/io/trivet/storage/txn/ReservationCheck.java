@@ -81,11 +81,8 @@ final class ReservationCheck {
 
   /// A standby has no reservations that would hide a partly applied draft (T14).
   private void requireWholeDrafts() {
-    if (readOnlyKeyspace != null
-        && !isExempt
-        && table.isEmpty()
-        && TransactionRecords.hasProgress(readOnlyKeyspace)) {
-      throw new ReadOnlyException();
+    if (readOnlyKeyspace != null && !isExempt && TransactionRecords.hasUnreservedProgress(readOnlyKeyspace)) {
+      throw new ReservedException(Claims.ofShard(LockMode.SHARED));
     }
   }
 

@@ -62,6 +62,12 @@ public final class TransactionRecords {
         > 0;
   }
 
+  /// Whether a draft is partly applied and no reservation hides that, as on a standby. Reads then
+  /// get a `ReservedException`, and no admission tells them when to try again.
+  public static boolean hasUnreservedProgress(Keyspace keyspace) {
+    return keyspace.reservations().isEmpty() && hasProgress(keyspace);
+  }
+
   /// The key in [#SPACE] of one of these records.
   public Bytes key(Bytes id) {
     return keyOf(tag, id);

@@ -1,5 +1,6 @@
 package io.trivet.storage.draft;
 
+import io.trivet.storage.store.CheckpointManifest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +14,7 @@ import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.OwnedTxn;
-import io.trivet.storage.txn.ReadOnlyException;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -108,15 +109,32 @@ final class DraftBatchesTest {
       txn.lockAll();
       TransactionRecords.ofProgress(txn).put(X, X);
     });
-    assertThatThrownBy(() -> run(read)).isInstanceOf(ReadOnlyException.class);
+    assertThatThrownBy(() -> run(read)).isInstanceOf(ReservedException.class);
     node.checkpoint();
     node = node.restart(0);
-    assertThatThrownBy(() -> run(read)).isInstanceOf(ReadOnlyException.class);
+    assertThatThrownBy(() -> run(read)).isInstanceOf(ReservedException.class);
     run(txn -> {
       txn.lockAll();
       TransactionRecords.ofProgress(txn).remove(X);
     });
     run(read);
+  }
+
+  /// A single node of an earlier release would serve the half that is applied.
+  @Test
+  void aProgressRecordNeedsManifestFormat4() throws IOException {
+    run(txn -> {
+      txn.lockAll();
+      new TransactionRecords(txn).put(X, X);
+    });
+    node.checkpoint();
+    assertThat(CheckpointManifest.read(node.store).rowVersion()).isEqualTo(3);
+    run(txn -> {
+      txn.lockAll();
+      TransactionRecords.ofProgress(txn).put(X, X);
+    });
+    node.checkpoint();
+    assertThat(CheckpointManifest.read(node.store).rowVersion()).isEqualTo(4);
   }
 
   @Test
