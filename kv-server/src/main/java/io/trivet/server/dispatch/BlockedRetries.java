@@ -1,6 +1,5 @@
 package io.trivet.server.dispatch;
 
-import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.Permissions;
@@ -25,6 +24,7 @@ import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.function.Consumer;

@@ -1,19 +1,19 @@
 package io.trivet.server.dispatch;
 
-import io.trivet.storage.txn.TransactionRecords;
-import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.time.Clock;
-import io.trivet.server.thread.RootTask;
-import java.util.concurrent.TimeUnit;
 import io.trivet.server.execute.Client;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
+import io.trivet.server.thread.RootTask;
+import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.reservation.Reservations;
 import io.trivet.storage.reservation.ReservedException;
+import io.trivet.storage.time.Clock;
+import io.trivet.storage.txn.TransactionRecords;
 import java.util.IdentityHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Clients of one event loop whose request has met a reservation (ADR 0088).
@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// the request again when that is granted. The admission ends with this attempt, so that a client
 /// which then waits for anything else keeps no reservation out.
 ///
-/// A standby has no reservations. Its clients poll for the last batch of a partly applied draft (T14).
+/// A standby has no reservations. Its clients poll for the last batch of a partly applied draft
+/// (T14).
 ///
 /// Threads: the event loop's.
 final class ReservationWaits {

@@ -1,10 +1,9 @@
 package io.trivet.server.member;
 
 import io.trivet.server.crossshard.host.PartialDrafts;
-import io.trivet.storage.draft.CommittedDraft;
-import java.util.List;
 import io.trivet.server.process.Machine;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.draft.CommittedDraft;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.SnapshotMaker;
@@ -13,6 +12,7 @@ import io.trivet.storage.snapshot.Visitor;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;

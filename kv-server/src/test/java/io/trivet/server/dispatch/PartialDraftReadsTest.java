@@ -34,7 +34,16 @@ final class PartialDraftReadsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"GET k", "DBSIZE", "KEYS *", "SORT_RO l BY w*", "EVAL return(redis.pcall('GET','k')) 0", "FCALL f 0", "MULTI;GET k;EXEC"})
+  @ValueSource(
+      strings = {
+        "GET k",
+        "DBSIZE",
+        "KEYS *",
+        "SORT_RO l BY w*",
+        "EVAL return(redis.pcall('GET','k')) 0",
+        "FCALL f 0",
+        "MULTI;GET k;EXEC"
+      })
   void aReadWaitsForTheLastBatchButNotForEver(String requests) {
     String expected = ask(requests);
     progress(records -> records.put(ID, ID));
@@ -79,9 +88,10 @@ final class PartialDraftReadsTest {
   }
 
   private void progress(Consumer<TransactionRecords> change) {
-    node.frames().commit(txn -> {
-      txn.lock(TransactionRecords.PROGRESS_SLOT);
-      change.accept(TransactionRecords.ofProgress(txn));
-    });
+    node.frames()
+        .commit(txn -> {
+          txn.lock(TransactionRecords.PROGRESS_SLOT);
+          change.accept(TransactionRecords.ofProgress(txn));
+        });
   }
 }

@@ -1,6 +1,5 @@
 package io.trivet.storage.checkpoint;
 
-import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.memory.Native;
@@ -14,6 +13,7 @@ import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.table.Loan;
 import io.trivet.storage.table.Space;
+import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.RowLocation;
 import java.util.ArrayDeque;
@@ -166,7 +166,10 @@ final class DirtyBatch implements DirtySink {
     CollectionValue collection = content.collection();
     isExtended |= kind.needsPeerVersion3() || (collection != null && collection.hasPageRows());
     isExtended |= place.space() == Space.RECORDS_ID;
-    needsFormat4 |= place.space() == Space.STAGING_ID || (place.space() == Space.RECORDS_ID && place.slot() == TransactionRecords.PROGRESS_SLOT);
+    needsFormat4 |=
+        place.space() == Space.STAGING_ID
+            || (place.space() == Space.RECORDS_ID
+                && place.slot() == TransactionRecords.PROGRESS_SLOT);
     int at = rows.put(key.array(), key.length(), EntryRow.HEADER_BYTES + content.length());
     EntryRow.writeHeader(rows.array(), at, entryVersion, kind, expiresAtMs);
     Native.copyOut(content.address(), rows.array(), at + EntryRow.HEADER_BYTES, content.length());

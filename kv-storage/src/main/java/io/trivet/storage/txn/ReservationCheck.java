@@ -81,7 +81,9 @@ final class ReservationCheck {
 
   /// A standby has no reservations that would hide a partly applied draft (T14).
   private void requireWholeDrafts() {
-    if (readOnlyKeyspace != null && !isExempt && TransactionRecords.hasUnreservedProgress(readOnlyKeyspace)) {
+    if (readOnlyKeyspace != null
+        && !isExempt
+        && TransactionRecords.hasUnreservedProgress(readOnlyKeyspace)) {
       throw new ReservedException(Claims.ofShard(LockMode.SHARED));
     }
   }

@@ -1,13 +1,13 @@
 package io.trivet.storage.checkpoint;
 
-import io.trivet.storage.txn.CollectionType;
-import io.trivet.storage.value.Bytes;
-import java.util.List;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReclaimTest {
@@ -58,12 +58,17 @@ class ReclaimTest {
   @Test
   void removingElementsOnAFullDiskStartsACompaction() throws IOException {
     Bytes key = Bytes.utf8("jobs");
-    List<Bytes> jobs = IntStream.range(0, 200).mapToObj(i -> Bytes.utf8(i + "x".repeat(200))).toList();
+    List<Bytes> jobs =
+        IntStream.range(0, 200).mapToObj(i -> Bytes.utf8(i + "x".repeat(200))).toList();
     try (SimCheckpoint node = new SimCheckpoint()) {
       node.attempt(key, key, txn -> jobs.forEach(txn.edit(CollectionType.SET, key)::add), false);
       node.checkpoint();
       node.checkpointer.spareDiskBytes(0);
-      node.attempt(key, key, txn -> jobs.subList(0, 100).forEach(txn.edit(CollectionType.SET, key)::remove), false);
+      node.attempt(
+          key,
+          key,
+          txn -> jobs.subList(0, 100).forEach(txn.edit(CollectionType.SET, key)::remove),
+          false);
       node.checkpoint();
       assertThat(node.store.reclaims()).isOne();
     }

@@ -1,6 +1,5 @@
 package io.trivet.storage.draft;
 
-import io.trivet.storage.store.CheckpointManifest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,10 +10,11 @@ import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.reservation.ReservedException;
+import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.OwnedTxn;
-import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;

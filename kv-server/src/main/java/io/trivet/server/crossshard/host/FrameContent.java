@@ -1,6 +1,5 @@
 package io.trivet.server.crossshard.host;
 
-import java.util.ArrayList;
 import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.LogPosition;
 import io.trivet.server.crossshard.protocol.RecordCodec;
@@ -9,6 +8,7 @@ import io.trivet.server.crossshard.protocol.TransactionRecord;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

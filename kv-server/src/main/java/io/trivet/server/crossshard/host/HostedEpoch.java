@@ -1,8 +1,5 @@
 package io.trivet.server.crossshard.host;
 
-import java.util.Set;
-import java.util.HashSet;
-import io.trivet.server.crossshard.protocol.TransactionRecord;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.trivet.raft.GroupConfig;
@@ -15,6 +12,7 @@ import io.trivet.server.crossshard.protocol.MalformedTransactionException;
 import io.trivet.server.crossshard.protocol.RecordCodec;
 import io.trivet.server.crossshard.protocol.ShardEnvironment;
 import io.trivet.server.crossshard.protocol.ShardTransactions;
+import io.trivet.server.crossshard.protocol.TransactionRecord;
 import io.trivet.server.crossshard.protocol.Transport;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.reservation.Claims;
@@ -23,8 +21,10 @@ import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -221,8 +221,8 @@ public final class HostedEpoch {
     started.run();
   }
 
-  /// Data that comes from a cluster may have records whose other shards do not exist here. A
-  /// partly applied draft is finished without them (T14).
+  /// Data that comes from a cluster may have records whose other shards do not exist here. A partly
+  /// applied draft is finished without them (T14).
   private static List<Bytes> ownRecords(List<Bytes> records) throws MalformedTransactionException {
     Set<AttemptId> partlyApplied = new HashSet<>();
     for (Bytes record : records) {
@@ -233,7 +233,8 @@ public final class HostedEpoch {
     List<Bytes> own = new ArrayList<>();
     for (Bytes record : records) {
       TransactionRecord decoded = RecordCodec.decode(record);
-      if (partlyApplied.contains(decoded.attempt()) && !(decoded instanceof TransactionRecord.Decision)) {
+      if (partlyApplied.contains(decoded.attempt())
+          && !(decoded instanceof TransactionRecord.Decision)) {
         own.add(record);
       }
     }

@@ -14,10 +14,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Finds the drafts that one shard has partly applied. A reader of its data must finish them first (T14).
+/// Finds the drafts that one shard has partly applied. A reader of its data must finish them first
+/// (T14).
 public final class PartialDrafts {
   private PartialDrafts() {}
 
+  /// The drafts that have a progress record.
+  ///
   /// @param records all stored transaction records of the shard
   /// @throws IOException if one is unreadable
   public static List<CommittedDraft> in(List<Bytes> records) throws IOException {

@@ -20,21 +20,24 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A shard's data between two batches: a draft creates the keys a, b and c, and only a exists yet.
 public final class PartialDraftFixture {
-  private static final List<Bytes> KEYS = List.of(Bytes.utf8("a"), Bytes.utf8("b"), Bytes.utf8("c"));
+  private static final List<Bytes> KEYS =
+      List.of(Bytes.utf8("a"), Bytes.utf8("b"), Bytes.utf8("c"));
   private static final AttemptId ID = new AttemptId(2, 1, 1);
 
   private PartialDraftFixture() {}
 
   /// Creates it in an empty directory, and returns the running storage.
   public static Storage open(Path directory, boolean isHome) throws IOException {
-    Storage storage = Storage.open(directory, SimStorage.SMALL_LOG, new SettableClock(), new SplittableRandom(1), new StorageListener() {});
+    Storage storage =
+        Storage.open(
+            directory,
+            SimStorage.SMALL_LOG,
+            new SettableClock(),
+            new SplittableRandom(1),
+            new StorageListener() {});
     storage.beginEpoch(1);
     storage.start(storage.log()::writtenSequence, () -> false, Thread::new);
     applyFirstBatch(storage, isHome);
@@ -48,7 +51,11 @@ public final class PartialDraftFixture {
     Draft draft = new Draft(1 << 20);
     try (OwnedTxn txn = storage.transaction()) {
       txn.begin(0, 0);
-      draft.step(txn, holder, all, () -> {
+      draft.step(
+          txn,
+          holder,
+          all,
+          () -> {
             KEYS.forEach(key -> txn.putString(key, key));
             return true;
           });
@@ -58,8 +65,12 @@ public final class PartialDraftFixture {
       DraftBatches batches = draft.batches(holder);
       txn.begin(0, 0);
       batches.applyNext(txn, 0);
-      new TransactionRecords(txn).put(isHome ? RecordCodec.homeDraftKey(ID) : RecordCodec.key(ID), RecordCodec.encode(new Prepare(ID, 0, List.of(), draft.encode())));
-      TransactionRecords.ofProgress(txn).put(RecordCodec.key(ID), RecordCodec.encode(new Progress(ID, batches.nextPosition())));
+      new TransactionRecords(txn)
+          .put(
+              isHome ? RecordCodec.homeDraftKey(ID) : RecordCodec.key(ID),
+              RecordCodec.encode(new Prepare(ID, 0, List.of(), draft.encode())));
+      TransactionRecords.ofProgress(txn)
+          .put(RecordCodec.key(ID), RecordCodec.encode(new Progress(ID, batches.nextPosition())));
       txn.commit();
       txn.unlock();
     } finally {
