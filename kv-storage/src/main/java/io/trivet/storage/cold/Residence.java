@@ -550,12 +550,25 @@ public final class Residence {
     if (chosen == SlotTable.ABSENT) {
       return 0;
     }
-    long record = table.record(chosen);
-    boolean mayGoWhole = mayGoWhole(table, chosen, nowMs, choice, inUseBytes);
+    long freed = evictPagesOrEntry(table, chosen, nowMs, choice, inUseBytes);
+    // A collection whose remaining pages are pinned frees nothing, and would win every sample.
+    for (int i = 0; i < table.cellCount() && freed == 0; i++) {
+      int cell = (first + i) % table.cellCount();
+      if (cell != chosen && table.record(cell) != 0) {
+        freed = evictPagesOrEntry(table, cell, nowMs, choice, inUseBytes);
+      }
+    }
+    return freed;
+  }
+
+  private long evictPagesOrEntry(
+      SlotTable table, int cell, long nowMs, Choice choice, long inUseBytes) {
+    long record = table.record(cell);
+    boolean mayGoWhole = mayGoWhole(table, cell, nowMs, choice, inUseBytes);
     boolean isForBlocks =
         blocks.canCool(table, record) && !(mayGoWhole && blocks.isSmall(table, record));
     long freed = isForBlocks ? blocks.cool(table, record) : 0;
-    return freed == 0 && mayGoWhole ? evict(table, chosen, nowMs) : freed;
+    return freed == 0 && mayGoWhole ? evict(table, cell, nowMs) : freed;
   }
 
   private boolean mayGoWhole(

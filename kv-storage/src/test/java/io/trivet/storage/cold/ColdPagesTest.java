@@ -9,6 +9,7 @@ import io.trivet.storage.digest.Verification;
 import io.trivet.storage.digest.VerificationStep;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.key.Slot;
+import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.CollectionLimit;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
@@ -114,6 +115,26 @@ final class ColdPagesTest {
       assertThat(list.value().size()).isEqualTo(399);
     });
     assertThat(keyspace().heapBytes() + keyspace().nativeBytes()).isLessThan(150_000);
+  }
+
+  @Test
+  void aCollectionWithPinnedPagesDoesNotStopEvictionInItsSlot() throws IOException {
+    fillAndRestart(100, 1_000);
+    attempt(txn -> {
+      try {
+        assertThat(txn.view(CollectionType.LIST, KEY).get(50)).isEqualTo(element(50, 1_000));
+      } catch (ColdMissException miss) {
+        miss.keys().forEach(node.residence::keep);
+        throw miss;
+      }
+    });
+    node.clock.advanceMs(60_000);
+    attempt(txn -> txn.putString(OTHER, KEY));
+    node.checkpoint();
+
+    while (node.residence.evictSome(random, node.clock.wallMs()) > 0) {}
+
+    assertThat(keyspace().cooledKeys()).isEqualTo(1);
   }
 
   @Test
