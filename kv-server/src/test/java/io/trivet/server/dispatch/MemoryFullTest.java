@@ -66,6 +66,16 @@ final class MemoryFullTest {
     assertThat(client.ask("RENAME", "large", "new")).isEqualTo("+OK\r\n");
   }
 
+  @Test
+  void bitopDoesNotWaitForTheMemoryOfItsOwnSources() {
+    client.ask("SETRANGE", "a", "199999", "x");
+    client.ask("SETRANGE", "b", "199999", "y");
+    node.memoryRoom(10_000);
+    node.keyspace().excessBytes(() -> 300_000);
+    assertThat(client.ask("BITOP", "OR", "new", "a", "a")).isEqualTo(REFUSAL);
+    assertThat(client.ask("BITOP", "OR", "new", "a", "b")).isEqualTo(":200000\r\n");
+  }
+
   /// What stands behind the command counts on it: here the only copy would be deleted.
   @Test
   void aTransactionIsRefusedAsAWhole() {

@@ -41,6 +41,9 @@ public final class BitOp {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
+  /// Longer strings are not loaded above the memory limit.
+  private static final int SMALL_STRING_BYTES = 1 << 20;
+
   private static final RequiredChoice<Operation> OPERATION =
       oneOf("operation", Operation.class).required();
   private static final KeyArg TARGET = key("destkey", OW, UPDATE);
@@ -96,7 +99,7 @@ public final class BitOp {
     List<Bytes> sources = sources(call, operation);
     int length = longest(sources, txn);
     txn.raiseMisses(false); // each source has been looked for
-    txn.keyspace().requireRoom(length, false);
+    requireRoom(length, sources, txn);
     byte[] result = HeapStrings.allocate(length);
     compute(operation, sources, result, txn);
     Bytes target = call.get(TARGET);
@@ -126,6 +129,16 @@ public final class BitOp {
       longest = Math.max(longest, txn.stringLength(key));
     }
     return longest;
+  }
+
+  /// Small sources may be loaded above the memory limit, and cannot be evicted until the command
+  /// has run. If they account for the excess, waiting for room would never succeed.
+  private static void requireRoom(int length, List<Bytes> sources, KeyspaceTxn txn) {
+    long excessBytes = length < SMALL_STRING_BYTES ? txn.keyspace().excessBytes() : 0;
+    if (excessBytes == 0
+        || excessBytes > sources.stream().distinct().mapToLong(txn::stringLength).sum()) {
+      txn.keyspace().requireRoom(length, false);
+    }
   }
 
   private static void compute(
