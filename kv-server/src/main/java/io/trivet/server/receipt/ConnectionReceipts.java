@@ -20,7 +20,10 @@ import java.nio.ByteBuffer;
 /// No request beyond `begun` has started; [#CLOSED] stands for a closed connection. The position
 /// and sequence in the header are the newest receipt without a reply, or 0. It moves to the others
 /// when another request takes its place, so every request that has started has a receipt.
-/// Persistent: never change, never reuse.
+///
+/// The receipts of [#reads] have chunks of their own, with the complement of the connection and
+/// with [#CLOSED], so that a standby below peer version 4 keeps no state for them. Persistent:
+/// never change, never reuse.
 ///
 /// Threads: any. The lock is contended only by the collection, once per batch of frames.
 public final class ConnectionReceipts {
@@ -43,6 +46,7 @@ public final class ConnectionReceipts {
 
   private final ReceiptLog log;
   private final long id;
+  private final ConnectionReceipts reads;
 
   /// Not a Netty buffer, whose checks would cost each write more than the copy.
   @GuardedBy("this")
@@ -67,6 +71,19 @@ public final class ConnectionReceipts {
   ConnectionReceipts(ReceiptLog log, long id) {
     this.log = log;
     this.id = id;
+    this.begun = isOfReads(id) ? CLOSED : 0;
+    this.reads = isOfReads(id) ? this : new ConnectionReceipts(log, ~id);
+  }
+
+  /// Whether a chunk with this id belongs to the [#reads] of the connection `~id`.
+  static boolean isOfReads(long id) {
+    return id < 0;
+  }
+
+  /// Takes the replies of requests without effect. They are bounded separately, so that they
+  /// displace no receipt of a write, and any of them may be dropped (ADR 0111).
+  ConnectionReceipts reads() {
+    return reads;
   }
 
   /// Identifies the connection among all that the shard has ever had.

@@ -2,7 +2,6 @@ package io.trivet.server.receipt;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
@@ -24,7 +23,7 @@ public final class ReceiptLog {
   /// A standby that falls further behind starts over.
   private static final int BACKLOG_BYTES = Batch.MAX_BYTES / 2;
 
-  /// Long replies of reads may take this much of each batch, so that they displace few writes.
+  /// Long replies of reads may take this much of each batch, so that they displace few others.
   private static final int READ_BYTES = 32 << 10;
 
   /// A buffer that has grown beyond this is not reused.
@@ -111,7 +110,11 @@ public final class ReceiptLog {
     for (ConnectionReceipts connection : collected) {
       connection.drainTo(chunk.clear());
       for (Reader reader : readers) {
-        reader.add(chunk);
+        if (ConnectionReceipts.isOfReads(connection.id())) {
+          reader.addReads(chunk);
+        } else {
+          reader.add(chunk);
+        }
       }
     }
     collected.clear();
@@ -127,6 +130,7 @@ public final class ReceiptLog {
   /// What one standby has yet to get. Its fields are guarded by the log.
   public final class Reader implements AutoCloseable {
     private final ByteBuf pending = Unpooled.buffer(0);
+    private final ByteBuf pendingReads = Unpooled.buffer(0);
     private boolean isReset = true;
     private Runnable whenOpened = () -> {};
 
@@ -148,6 +152,13 @@ public final class ReceiptLog {
       pending.writeBytes(added, 0, added.readableBytes());
     }
 
+    private void addReads(ByteBuf added) {
+      if (pendingReads.readableBytes() + added.readableBytes() > BACKLOG_BYTES) {
+        pendingReads.clear();
+      }
+      pendingReads.writeBytes(added, 0, added.readableBytes());
+    }
+
     /// All that was recorded since the last call; null if that is nothing.
     public @Nullable Batch next() {
       synchronized (ReceiptLog.this) {
@@ -157,19 +168,30 @@ public final class ReceiptLog {
               .limit((Batch.MAX_BYTES - BACKLOG_BYTES) / ConnectionReceipts.HEADER_BYTES)
               .forEach(connection -> connection.repeatHeader(pending));
         }
-        return isReset || pending.isReadable() ? takePending() : null;
+        return isReset || pending.isReadable() || pendingReads.isReadable() ? takePending() : null;
       }
     }
 
+    /// Reads come last, when the standby knows their connections.
     private Batch takePending() {
       readBytesLeft.set(READ_BYTES);
-      Batch batch = new Batch(isReset, Bytes.of(ByteBufUtil.getBytes(pending)));
-      isReset = false;
-      pending.clear();
-      if (pending.capacity() > KEPT_BYTES) {
-        pending.capacity(0);
+      int length = pending.readableBytes();
+      if (length + pendingReads.readableBytes() > Batch.MAX_BYTES) {
+        pendingReads.clear();
       }
+      byte[] chunks = new byte[length + pendingReads.readableBytes()];
+      drain(pending, chunks, 0);
+      drain(pendingReads, chunks, length);
+      Batch batch = new Batch(isReset, Bytes.of(chunks));
+      isReset = false;
       return batch;
+    }
+
+    private static void drain(ByteBuf buffer, byte[] to, int at) {
+      buffer.readBytes(to, at, buffer.readableBytes()).clear();
+      if (buffer.capacity() > KEPT_BYTES) {
+        buffer.capacity(0);
+      }
     }
 
     @Override

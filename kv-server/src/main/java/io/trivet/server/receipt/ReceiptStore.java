@@ -14,20 +14,12 @@ import java.util.Map;
 /// The newest receipts of the primary that a standby follows. After its promotion they say what
 /// became of the requests on that primary's forwarding connections.
 ///
-/// Receipts are stored undecoded, because almost none is ever needed. Two generations of chunks are
-/// kept, and each chunk links to the previous one of its connection. Dropping the older generation
-/// only makes outcomes unknown.
+/// Receipts are stored undecoded, because almost none is ever needed. Dropping old ones only makes
+/// outcomes unknown.
 ///
-/// ```
-/// stored chunk = previous 8 | length 4 | receipts               see ConnectionReceipts
-/// ```
-///
-/// Threads: any. Bounded by the two generations and by the primary's open connections.
+/// Threads: any. Bounded by the [StoredChunks] of writes and of reads, and by the primary's open
+/// connections.
 public final class ReceiptStore {
-  /// About 45,000 writes with short replies.
-  private static final int GENERATION_BYTES = 1 << 20;
-
-  private static final int LINK_BYTES = Long.BYTES + Integer.BYTES;
   private static final long NONE = -1;
 
   /// The newest header of a connection, and which of its receipts are stored.
@@ -35,7 +27,8 @@ public final class ReceiptStore {
     long begun;
     long runningPosition;
     long runningSequence;
-    long lastChunk = NONE;
+    long lastChunk = StoredChunks.NONE;
+    long lastReadChunk = StoredChunks.NONE;
 
     /// No receipt beyond this position is missing.
     long completeAfter;
@@ -48,14 +41,10 @@ public final class ReceiptStore {
   private final LongObjectHashMap<Connection> connections = new LongObjectHashMap<>();
 
   @GuardedBy("this")
-  private ByteBuf older = Unpooled.buffer(0);
+  private final StoredChunks writes = new StoredChunks();
 
   @GuardedBy("this")
-  private ByteBuf newer = Unpooled.buffer(0);
-
-  /// How many bytes were ever stored before [#newer]. Links count the same way.
-  @GuardedBy("this")
-  private long newerStart;
+  private final StoredChunks reads = new StoredChunks();
 
   /// Where the frames of earlier primaries end; [#NONE] until this member is promoted.
   @GuardedBy("this")
@@ -77,7 +66,23 @@ public final class ReceiptStore {
     }
     ByteBuf in = Unpooled.wrappedBuffer(batch.chunks().array());
     while (in.isReadable()) {
-      addChunk(in);
+      if (ConnectionReceipts.isOfReads(in.getLong(in.readerIndex()))) {
+        addReads(in);
+      } else {
+        addChunk(in);
+      }
+    }
+  }
+
+  @GuardedBy("this")
+  private void addReads(ByteBuf in) {
+    Connection connection = connections.get(~in.getLong(in.readerIndex()));
+    int length = in.skipBytes(ConnectionReceipts.HEADER_BYTES - Integer.BYTES).readInt();
+    if (connection == null) {
+      in.skipBytes(length);
+    } else {
+      var _ = reads.makeRoom(length);
+      connection.lastReadChunk = reads.add(connection.lastReadChunk, in, length);
     }
   }
 
@@ -96,10 +101,8 @@ public final class ReceiptStore {
     connection.runningSequence = in.readLong();
     int length = in.readInt();
     if (length > 0) {
-      makeRoom(LINK_BYTES + length);
-      long start = newerStart + newer.writerIndex();
-      newer.writeLong(connection.lastChunk).writeInt(length).writeBytes(in, length);
-      connection.lastChunk = start;
+      makeRoom(length);
+      connection.lastChunk = writes.add(connection.lastChunk, in, length);
     }
     if (connection.begun == ConnectionReceipts.CLOSED) {
       connections.remove(id);
@@ -108,11 +111,7 @@ public final class ReceiptStore {
 
   @GuardedBy("this")
   private void makeRoom(int bytes) {
-    if (newer.writerIndex() + bytes > GENERATION_BYTES) {
-      ByteBuf reused = older.clear();
-      newerStart += newer.writerIndex();
-      older = newer;
-      newer = reused;
+    if (writes.makeRoom(bytes)) {
       for (Connection connection : connections.values()) {
         connection.completeAfter = Math.max(connection.completeAfter, connection.olderEnd);
         connection.olderEnd = connection.begun;
@@ -139,14 +138,14 @@ public final class ReceiptStore {
     if (connection.runningPosition > afterPosition) {
       found.put(connection.runningPosition, outcome(connection.runningSequence, Bytes.EMPTY));
     }
-    long olderStart = newerStart - older.writerIndex();
-    for (long at = connection.lastChunk; at >= olderStart; ) {
-      ByteBuf in =
-          at >= newerStart
-              ? newer.duplicate().readerIndex((int) (at - newerStart))
-              : older.duplicate().readerIndex((int) (at - olderStart));
-      at = in.readLong();
-      read(in.readSlice(in.readInt()), afterPosition).forEach(found::putIfAbsent);
+    for (ByteBuf chunk : writes.newestFirst(connection.lastChunk)) {
+      read(chunk, afterPosition).forEach(found::putIfAbsent);
+    }
+    for (ByteBuf chunk : reads.newestFirst(connection.lastReadChunk)) {
+      read(chunk, afterPosition)
+          .forEach((position, ofRead) ->
+              found.merge(
+                  position, ofRead, (old, _) -> old instanceof Outcome.NotApplied ? ofRead : old));
     }
     return new Outcomes(connection.completeAfter, found);
   }

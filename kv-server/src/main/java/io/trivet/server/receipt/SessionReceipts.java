@@ -24,7 +24,7 @@ public final class SessionReceipts {
 
   private final ConnectionReceipts connection;
   private final LongSupplier requestPosition;
-  private final @Nullable ReadReceipts reads;
+  private @Nullable ReadReceipts reads;
   private long position;
   private long firstSequence;
   private boolean isOpen;
@@ -55,6 +55,15 @@ public final class SessionReceipts {
       isOpen = true;
       isRead = true;
     }
+  }
+
+  /// The same for a read that asks for a receipt. Its sender knows [ReadReceipts], even if the
+  /// connection is older than the cluster's upgrade to peer version 4.
+  public void beginRequestedRead() {
+    if (reads == null) {
+      reads = new ReadReceipts();
+    }
+    beginRead();
   }
 
   /// The session has put a reply into `out`, from index `from` to the writer index.
@@ -94,13 +103,18 @@ public final class SessionReceipts {
       ReadReceipts encoder, ByteBuf out, int from, boolean isError, long sequence) {
     int length = out.writerIndex() - from;
     long needed = Math.max(sequence, connection.log().nextSequence() - 1);
-    if (length > SHORT_REPLY_BYTES
+    boolean isLong = length > SHORT_REPLY_BYTES;
+    if (isLong && !isRead) {
+      connection.suspend(position); // holds even if the reply is dropped
+    }
+    ConnectionReceipts target = (isLong || isRead) ? connection.reads() : connection;
+    if (isLong
         && (length >= ConnectionReceipts.MAX_REPLY_BYTES || !connection.log().takesRead(length))) {
-      connection.complete(position, needed, encoder.checksum(out, from), 0);
+      target.complete(position, needed, encoder.checksum(out, from), 0);
     } else if (isError) {
-      connection.complete(position, needed, encoder.error(out, from), 0);
+      target.complete(position, needed, encoder.error(out, from), 0);
     } else {
-      connection.complete(position, needed, out, from);
+      target.complete(position, needed, out, from);
     }
   }
 

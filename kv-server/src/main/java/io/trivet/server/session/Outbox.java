@@ -237,6 +237,13 @@ public final class Outbox {
     }
   }
 
+  /// The same for a read whose sender has asked for that.
+  void beginRequestedReadReceipt() {
+    if (receipts != null) {
+      receipts.beginRequestedRead();
+    }
+  }
+
   /// The receipt of the request that gets the next reply.
   ///
   /// @param protocol of its reply, 2 or 3

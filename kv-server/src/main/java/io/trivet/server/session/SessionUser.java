@@ -135,7 +135,7 @@ public final class SessionUser {
       session.traits().leavesAccessClock(isNoTouch);
     }
     if ((settings & SettingsPrefix.READ_RECEIPT) != 0) {
-      session.outbox().beginReadReceipt();
+      session.outbox().beginRequestedReadReceipt();
     }
     return settings == 0 ? request : request.view(1);
   }

@@ -146,6 +146,14 @@ final class LiveMembers implements AutoCloseable {
     tables.forEach(Maps::raisePeerVersion);
   }
 
+  /// The same for any version.
+  void raisePeerVersion(int version) {
+    for (ClusterTable table : tables) {
+      ClusterMap map = Objects.requireNonNull(table.facts().map());
+      table.adopt(map.nextWith(ClusterMap.PEER_VERSION, Integer.toString(version)));
+    }
+  }
+
   /// Routers use transactions across shards from now on. No member here can be their home.
   void allowCrossShard() {
     tables.forEach(Maps::allowCrossShard);

@@ -4,6 +4,7 @@ import static io.trivet.server.forward.LiveMembers.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
+import io.trivet.raft.PeerVersions;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.receipt.PrimaryReceipts;
 import io.trivet.server.receipt.ReceiptLog;
@@ -40,8 +41,12 @@ final class LostWriteTest {
   /// The primary executes requests, but no reply that depends on data leaves it.
   @BeforeEach
   void open() throws IOException {
+    open(PeerVersions.KNOWN.newest());
+  }
+
+  private void open(int peerVersion) throws IOException {
     members = new LiveMembers();
-    members.raisePeerVersion();
+    members.raisePeerVersion(peerVersion);
     failing = members.member(2, 2).node();
     ReceiptLog log = new ReceiptLog(EPOCH, this::endOfLog);
     feed = log.newReader();
@@ -105,6 +110,18 @@ final class LostWriteTest {
     assertThat(client.next(2)).containsExactly("10", "x".repeat(1_000));
     assertThat(client.next()).startsWith("WRONGTYPE");
     assertThat(client.next()).isEqualTo("11");
+  }
+
+  @Test
+  void readsGetReceiptsOnAConnectionFromBeforeTheUpgrade() throws IOException {
+    close();
+    open(PeerVersions.WITH_ROSTER);
+    members.raisePeerVersion();
+    pipelineAWriteBehindARead("x");
+    execute(client, "GET " + key, "INCR " + key);
+    failOver(replicate());
+
+    assertThat(client.next(2)).containsExactly("10", "11");
   }
 
   /// The other client's write shows that the primary has taken all that was sent before it.

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,35 @@ final class ReceiptsTest {
     assertThat(outcome(2_000)).isInstanceOf(Outcome.Replied.class);
     assertThat(outcome(3_001)).isEqualTo(Outcome.NOT_APPLIED);
     assertThat(store.outcomes(blocked.id(), 0).of(7)).isEqualTo(Outcome.NOT_APPLIED);
+  }
+
+  /// Few reads per batch fill the standby's store, and many the primary's backlog.
+  @ParameterizedTest
+  @CsvSource({"100, 100, false", "100, 20000, false", "1000, 30, false", "1000, 30, true"})
+  void readsDisplaceNoWrite(int replyBytes, int readsPerBatch, boolean mayWrite) {
+    AtomicLong position = new AtomicLong(1);
+    SessionReceipts session = new SessionReceipts(connection, position::get, 4);
+    ByteBuf reply = Unpooled.copiedBuffer("+" + "x".repeat(replyBytes) + "\r\n", US_ASCII);
+    replicate();
+    execute(1, 10, ":1");
+    for (int i = 1; i <= 3_000_000 / replyBytes; i++) {
+      position.incrementAndGet();
+      if (mayWrite) {
+        session.begin();
+      } else {
+        session.beginRead();
+      }
+      session.replied(reply, 0, 10);
+      if (i % readsPerBatch == 1) {
+        replicate();
+      }
+    }
+    replicate();
+    store.seal(10);
+
+    assertThat(outcome(1)).isEqualTo(new Outcome.Replied(Bytes.utf8(":1\r\n")));
+    assertThat(outcome(3)).as("an old read").isEqualTo(Outcome.NOT_APPLIED);
+    assertThat(outcome(position.get())).as("the newest").isInstanceOf(Outcome.Replied.class);
   }
 
   /// Requests queue behind a waiting one of their client, while those of other clients run.
