@@ -186,8 +186,9 @@ public final class Dispatcher implements AutoCloseable {
     Session session = client.session();
     CommandSpec spec = services.commands().find(request);
     if (spec == null) {
-      session.transaction().breakOff();
-      session.reply(services.commands().unknown(request).reply(), 0);
+      CommandError unknown = services.commands().unknown(request);
+      session.transaction().breakOff(unknown.sentence());
+      session.reply(unknown.reply(), 0);
       return RequestState.DONE;
     }
     session.began(spec);
@@ -637,8 +638,9 @@ public final class Dispatcher implements AutoCloseable {
       throw new CommandError(ErrorText.EXEC_WITHOUT_MULTI);
     }
     if (transaction.isBroken()) {
+      CommandError aborted = Refusals.ofBrokenTransaction(session);
       transaction.close();
-      throw new CommandError(ErrorText.EXEC_ABORTED);
+      throw aborted;
     }
     if (isQueueAheadOfDelivery(session)) {
       return Backpressure.awaitDelivery(client);

@@ -98,9 +98,18 @@ public final class Refusals {
               : Reply.error(ErrorText.EXEC_ABORTED_BECAUSE, refusal.sentence()),
           0);
     } else {
-      session.transaction().breakOff();
+      session.transaction().breakOff(refusal.sentence());
       session.reply(refusal.reply(), 0);
     }
+  }
+
+  /// The error of an EXEC whose queue is incomplete. A forwarding node has already answered QUEUED
+  /// to its client, who can learn the cause only from this.
+  public static CommandError ofBrokenTransaction(Session session) {
+    String cause = session.transaction().firstError();
+    return session.entrance() == Entrance.PEER && cause != null
+        ? new CommandError(ErrorText.EXEC_ABORTED_BECAUSE, cause)
+        : new CommandError(ErrorText.EXEC_ABORTED);
   }
 
   /// Refuses a write that was admitted, and found that the node may write no more.

@@ -86,6 +86,7 @@ public final class Transaction {
   private boolean isWatchRefused;
   private volatile boolean isOpen;
   private boolean isBroken;
+  private @Nullable String firstError;
   private volatile long queuedBytes;
   private volatile int queuedCount;
   private volatile long queuedWords;
@@ -116,8 +117,16 @@ public final class Transaction {
   }
 
   /// A command could not be queued: EXEC will refuse.
-  public void breakOff() {
-    isBroken = isOpen;
+  public void breakOff(String error) {
+    if (isOpen && !isBroken) {
+      isBroken = true;
+      firstError = error;
+    }
+  }
+
+  /// The error of the command that made it [#isBroken], or null.
+  public @Nullable String firstError() {
+    return firstError;
   }
 
   public boolean isBroken() {
@@ -346,6 +355,7 @@ public final class Transaction {
     observedCount = 0;
     isOpen = false;
     isBroken = false;
+    firstError = null;
   }
 
   private static <T> List<T> emptied(List<T> list) {

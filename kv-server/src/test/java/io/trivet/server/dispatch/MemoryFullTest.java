@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
+import io.trivet.server.session.Entrance;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -136,6 +137,17 @@ final class MemoryFullTest {
       assertThat(client.ask(request.split(" "))).doesNotContain("OOM");
     }
     assertThat(client.ask("EXISTS", "new")).isEqualTo(":1\r\n");
+  }
+
+  @Test
+  void aForwardedExecNamesTheErrorThatItsClientHasNotSeen() {
+    NodeClient peer = node.connect(Entrance.PEER);
+    peer.ask("MULTI");
+    node.memoryFull(true);
+    assertThat(peer.ask("SET", "k", "v")).isEqualTo(REFUSAL);
+    node.memoryFull(false);
+    assertThat(peer.ask("EXEC"))
+        .isEqualTo("-EXECABORT Transaction discarded because of: " + REFUSAL.substring(1));
   }
 
   /// As since Redis 7.4.
