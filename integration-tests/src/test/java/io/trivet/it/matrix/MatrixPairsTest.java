@@ -5,15 +5,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Every pair of values of the dimensions, each with a seeded sample of the commands.
+///
+/// `-Dtrivet.matrix.only=REGEX` selects among the names of the scenarios.
 @Tag("matrix")
 final class MatrixPairsTest {
   private static final long SEED = Long.getLong("trivet.matrix.seed", 1);
+  private static final Pattern ONLY = Pattern.compile(System.getProperty("trivet.matrix.only", ""));
 
   @TempDir private Path directory;
 
@@ -59,6 +63,7 @@ final class MatrixPairsTest {
       List<Scenario> own =
           scenarios.stream()
               .filter(s -> s.server() == server && s.isCluster() == isCluster)
+              .filter(s -> ONLY.matcher(s.toString()).find())
               .toList();
       if (!own.isEmpty()) {
         try (Deployment deployment = new Deployment(directory, server, isCluster)) {
