@@ -3,7 +3,6 @@ package io.trivet.server.forward;
 import io.netty.buffer.Unpooled;
 import io.trivet.raft.NodeId;
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.execute.Client;
 import io.trivet.server.execute.RequestState;
 import io.trivet.server.reply.ErrorText;

@@ -11,7 +11,6 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
-import io.trivet.server.session.CrossShardPrefix;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.KeySlot;
 import io.trivet.server.session.LocalMember;

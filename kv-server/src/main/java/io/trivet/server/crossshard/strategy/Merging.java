@@ -1,7 +1,6 @@
 package io.trivet.server.crossshard.strategy;
 
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.ResponsePolicy;
 import io.trivet.server.reply.Reply;
 import java.util.ArrayList;
 import java.util.Collections;
