@@ -33,6 +33,9 @@ public final class FrameApplier implements AutoCloseable {
 
   private static final int MOST_DECODED_BYTES = 1 << 20;
 
+  /// A frame that pads a string by more is applied alone, so that a memory check can follow it.
+  private static final int MAX_PARALLEL_PADDING_BYTES = 2 << 10;
+
   private final Keyspace keyspace;
   private final OwnedTxn txn;
   private final EffectApplier effects;
@@ -56,15 +59,32 @@ public final class FrameApplier implements AutoCloseable {
   ///
   /// @param wallTimeMs of the frame: when its keys count as used
   /// @param address native memory of its payload
+  /// @return whether it may have added far more memory than its own size
   /// @throws io.trivet.storage.keyspace.ColdMissException if an entry must be loaded first; nothing
   ///   was applied then
   /// @throws CorruptEffectException if the payload is none
-  public void apply(long sequence, long wallTimeMs, long address, int bytes) {
+  public boolean apply(long sequence, long wallTimeMs, long address, int bytes) {
     if (put.read(address, bytes)) {
       strings.apply(sequence, wallTimeMs);
-    } else {
-      effects.apply(sequence, wallTimeMs, decoded(address, bytes));
+      return false;
     }
+    Iterable<EffectRecord> records = decoded(address, bytes);
+    effects.apply(sequence, wallTimeMs, records);
+    return bytes > MOST_DECODED_BYTES || mayExpand(records);
+  }
+
+  private static boolean mayExpand(Iterable<EffectRecord> records) {
+    for (EffectRecord effect : records) {
+      if (padsMuch(effect, 0) || effect instanceof EffectRecord.Transfer) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean padsMuch(EffectRecord effect, int valueBytes) {
+    return effect instanceof EffectRecord.PutRange range
+        && range.offset() - valueBytes > MAX_PARALLEL_PADDING_BYTES;
   }
 
   /// Whether a frame uses only one slot and certainly needs nothing from the store. That stays true
@@ -96,20 +116,28 @@ public final class FrameApplier implements AutoCloseable {
       return false;
     }
     SlotTable table = keyspace.tableIfAny(slot, space);
-    return table == null || EffectApplier.saysWhatItMet(effect) || isInMemory(table, effect.key());
+    return table == null
+        ? !padsMuch(effect, 0)
+        : EffectApplier.saysWhatItMet(effect) || isInMemory(table, effect);
   }
 
-  private boolean isInMemory(SlotTable table, Bytes key) {
+  /// Whether the key is resident, and about as large as the effect leaves it.
+  private boolean isInMemory(SlotTable table, EffectRecord effect) {
+    Bytes key = effect.key();
     long address = keys.copy(key.array());
     int cell =
         table.find(address, key.length(), KeyHash.of(address, key.length(), keyspace.hashSeed()));
     keys.reset();
     if (cell == SlotTable.ABSENT) {
-      return table.isComplete();
+      return table.isComplete() && !padsMuch(effect, 0);
     }
     long record = table.record(cell);
     if (!RecordDescriptor.isExpanded(record)) {
-      return !RecordDescriptor.isFlagged(record, RecordDescriptor.VALUE_COLD);
+      return !RecordDescriptor.isFlagged(record, RecordDescriptor.VALUE_COLD)
+ && !padsMuch(effect, RecordDescriptor.valueLength(record));
+    }
+    if (padsMuch(effect, 0)) { // an earlier frame of the run deletes the collection
+      return false;
     }
     CollectionValue value =
         table.expanded().get(Native.getInt(RecordDescriptor.valueAddress(record)));

@@ -188,14 +188,24 @@ public final class StandbyApplier {
           "a frame elsewhere",
           FrameDescriptor.start(frame),
           position);
-      apply(frame, bytes - at);
+      boolean mayHaveExpanded = apply(frame, bytes - at);
       at += FrameDescriptor.length(frame);
       position += FrameDescriptor.length(frame);
+      if (mayHaveExpanded) {
+        awaitRoomInBatch();
+      }
     }
     LogReplay image = replay;
     if (image != null) {
       image.finish();
     }
+  }
+
+  private void awaitRoomInBatch() throws IOException {
+    if (!keyspace.hasRoom(0, true)) {
+      publish(); // or no checkpoint could store what this batch has added
+    }
+    loads.awaitRoom();
   }
 
   /// Returns the bytes of the frames that it has applied, which may be none.
@@ -206,7 +216,8 @@ public final class StandbyApplier {
   }
 
   /// @param bytes from here to the end of the batch
-  private void apply(long frame, int bytes) throws IOException {
+  /// @return see [FrameApplier#apply]
+  private boolean apply(long frame, int bytes) throws IOException {
     int payloadBytes = FrameDescriptor.length(frame) - FrameDescriptor.HEADER_BYTES;
     long payload = frame + FrameDescriptor.HEADER_BYTES;
     long sequence = position + FrameDescriptor.length(frame);
@@ -214,19 +225,20 @@ public final class StandbyApplier {
     LogReplay image = replay;
     if (image != null && sequence <= wholeSequence) {
       image.frame(sequence, FrameDescriptor.epoch(frame), wallTimeMs, payload, payloadBytes);
-      return;
+      return false;
     }
     endReplay();
     if (payloadBytes > 0 && EffectType.isDigest(Native.getByte(payload))) {
       compare(sequence, payload, payloadBytes);
-      return;
+      return false;
     }
     try {
-      applier.apply(sequence, wallTimeMs, payload, payloadBytes);
+      return applier.apply(sequence, wallTimeMs, payload, payloadBytes);
     } catch (ColdMissException e) {
       publish();
       prefetch(e.keys(), frame, bytes);
       applyCold(sequence, wallTimeMs, payload, payloadBytes);
+      return true;
     } catch (CorruptEffectException e) {
       throw LogReplay.unreadable(sequence, e);
     }
