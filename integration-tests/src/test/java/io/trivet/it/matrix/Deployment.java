@@ -59,10 +59,15 @@ final class Deployment implements AutoCloseable {
     this.cluster = new ProcessCluster(directory).command(_ -> serverCommand());
   }
 
-  private static List<String> serverCommand() {
-    return LAUNCHER.isEmpty()
-        ? NodeProcess.smallCommand(NODE_MB)
-        : List.of("env", "KV_JAVA_OPTS=-XX:MaxRAM=" + NODE_MB + "m", LAUNCHER, "server");
+  private List<String> serverCommand() {
+    if (!LAUNCHER.isEmpty()) {
+      return List.of("env", "KV_JAVA_OPTS=-XX:MaxRAM=" + NODE_MB + "m", LAUNCHER, "server");
+    }
+    List<String> command = NodeProcess.smallCommand(NODE_MB);
+    if (server == Server.TLS_AND_PASSWORD) { // only C2 uses the processor's AES instructions
+      command.add(command.indexOf("-cp"), "-XX:TieredStopAtLevel=4");
+    }
+    return command;
   }
 
   /// Starts the nodes, and returns their data commands.

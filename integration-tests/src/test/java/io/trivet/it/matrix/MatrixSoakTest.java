@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +21,8 @@ final class MatrixSoakTest {
   private static final long SEED = Long.getLong("trivet.matrix.seed", 1);
   private static final long MINUTES = Long.getLong("trivet.matrix.minutes", 1);
   private static final int CLIENTS = 6;
-  private static final int ROUNDS_PER_EVENT = 15;
+  private static final int HEAVY_CLIENTS = 3;
+  private static final int ROUNDS_PER_EVENT = 10;
 
   /// Each adds a shard to the small nodes, or uses up a node's ports.
   private static final int MAX_RESIZES = 4;
@@ -33,19 +35,37 @@ final class MatrixSoakTest {
       ScenarioRunner runner = new ScenarioRunner(deployment);
       long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(MINUTES);
       for (int round = 1; System.nanoTime() < endNs; round++) {
-        List<Sample> samples = new ArrayList<>();
+        Event event = event(round);
+        List<Sample> samples = new ArrayList<>(List.of(draw(commands, event, _ -> true, random)));
         while (samples.size() < CLIENTS) {
-          Client client = Client.values()[random.nextInt(Client.values().length)];
-          List<Scenario> scenarios = Scenarios.product(Server.DURABLE, client, event(round));
-          Scenario scenario = scenarios.get(random.nextInt(scenarios.size()));
-          if (scenario.isCluster() && (samples.isEmpty() || scenario.data() != Data.BEYOND_NODE)) {
-            samples.add(Sample.draw(scenario, commands, random));
-          }
+          Predicate<Data> allowed =
+              samples.size() < HEAVY_CLIENTS
+                  ? data -> data != Data.BEYOND_NODE
+                  : data -> !data.isHeavy();
+          samples.add(draw(commands, event, allowed, random));
         }
-        runner.run(samples);
+        SplittableRandom other = random.split();
+        if (event == Event.NONE) {
+          runner.runBeside(samples, () -> draw(commands, event, Data.SMALL::equals, other));
+        } else {
+          runner.run(samples);
+        }
+        System.out.printf(
+            "matrix: round=%d event=%s peak_mb=%d%n",
+            round, event, deployment.peakMemoryBytes() >> 20);
       }
       runner.finish();
     }
+  }
+
+  private static Sample draw(
+      List<DataCommand> commands, Event event, Predicate<Data> allowed, SplittableRandom random) {
+    Client client = Client.values()[random.nextInt(Client.values().length)];
+    List<Scenario> scenarios =
+        Scenarios.product(Server.DURABLE, client, event).stream()
+            .filter(scenario -> scenario.isCluster() && allowed.test(scenario.data()))
+            .toList();
+    return Sample.draw(scenarios.get(random.nextInt(scenarios.size())), commands, random);
   }
 
   private static Event event(int round) {

@@ -16,4 +16,10 @@ record Sample(Scenario scenario, DataCommand command, long seed) {
             .toList();
     return new Sample(scenario, fitting.get(random.nextInt(fitting.size())), random.nextLong());
   }
+
+  /// The value of `trivet.matrix.case` that repeats it.
+  @Override
+  public String toString() {
+    return scenario + "/" + command.name() + "/" + seed;
+  }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.it.matrix.Scenario.Data;
 import io.trivet.it.matrix.Scenario.Event;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -33,7 +36,7 @@ final class ScenarioRunner {
   private final Deployment deployment;
   private final Map<TestCase, String> failures = new ConcurrentHashMap<>();
   private final AtomicLong comparedReplies = new AtomicLong();
-  private long cases;
+  private final AtomicLong cases = new AtomicLong();
 
   ScenarioRunner(Deployment deployment) {
     this.deployment = deployment;
@@ -61,11 +64,48 @@ final class ScenarioRunner {
 
   /// Runs cases concurrently. They must have the same event.
   void run(List<Sample> samples) throws IOException {
+    run(samples, true);
+  }
+
+  /// Runs cases without an event, while another client runs light cases one after another.
+  void runBeside(List<Sample> samples, Supplier<Sample> light) throws IOException {
+    AtomicBoolean isDone = new AtomicBoolean();
+    Runnable client =
+        () -> {
+          try {
+            while (!isDone.get()) {
+              run(List.of(light.get()), false);
+            }
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        };
+    CompletableFuture<Void> other = CompletableFuture.runAsync(client, Thread.ofPlatform()::start);
+    try {
+      run(samples, false);
+    } finally {
+      isDone.set(true);
+    }
+    other.join();
+    try {
+      deployment.checkHealth();
+      deployment.checkNoFailover();
+    } catch (IOException | AssertionError e) {
+      throw outage(samples, e);
+    }
+  }
+
+  private AssertionError outage(List<Sample> samples, Throwable cause) {
+    System.out.println(deployment.warnings());
+    return new AssertionError("outage after " + samples + "\n" + report(), cause);
+  }
+
+  private void run(List<Sample> samples, boolean checksHealth) throws IOException {
     List<TestCase> running = new ArrayList<>();
     for (Sample sample : samples) {
-      running.add(new TestCase(deployment, sample.scenario(), sample.command(), sample.seed()));
+      running.add(new TestCase(deployment, sample));
     }
-    cases += running.size();
+    cases.addAndGet(running.size());
     try {
       deployment.fillCache();
       start(running, "fill", TestCase::fill).join();
@@ -77,10 +117,11 @@ final class ScenarioRunner {
       for (TestCase each : running) {
         each.close();
       }
-      deployment.checkHealth();
+      if (checksHealth) {
+        deployment.checkHealth();
+      }
     } catch (IOException | AssertionError e) {
-      System.out.println(deployment.warnings());
-      throw new AssertionError("outage after " + running + "\n" + report(), e);
+      throw outage(samples, e);
     }
     assertThat(failures.size()).as(this::report).isLessThan(MAX_FAILURES);
   }
@@ -154,8 +195,8 @@ final class ScenarioRunner {
   void finish() {
     System.out.printf(
         "matrix: cases=%d compared_replies=%d failures=%d peak_mb=%d%n",
-        cases, comparedReplies.get(), failures.size(), deployment.peakMemoryBytes() >> 20);
-    assertThat(failures.isEmpty()).as(this::report).isTrue();
+        cases.get(), comparedReplies.get(), failures.size(), deployment.peakMemoryBytes() >> 20);
+    assertThat(failures.isEmpty()).as(() -> report() + "\n" + deployment.warnings()).isTrue();
     deployment.checkNoFailover();
   }
 

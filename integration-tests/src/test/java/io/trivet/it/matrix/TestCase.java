@@ -38,21 +38,21 @@ final class TestCase implements AutoCloseable {
   private final Deployment deployment;
   private final Scenario scenario;
   private final DataCommand command;
-  private final long seed;
+  private final Sample sample;
   private final Wire reference;
   private final CasePlan plan;
   private final List<WireReply> replies = new ArrayList<>();
   private @Nullable ClientConnection client;
   private boolean isFilled = true;
 
-  TestCase(Deployment deployment, Scenario scenario, DataCommand command, long seed)
-      throws IOException {
+  TestCase(Deployment deployment, Sample sample) throws IOException {
     this.deployment = deployment;
-    this.scenario = scenario;
-    this.command = command;
-    this.seed = seed;
+    this.scenario = sample.scenario();
+    this.command = sample.command();
+    this.sample = sample;
     this.reference = deployment.connect(command.reference());
-    this.plan = CasePlan.of(scenario, command, seed, Long.toHexString(seed), reference);
+    this.plan =
+        CasePlan.of(scenario, command, sample.seed(), Long.toHexString(sample.seed()), reference);
     select(reference, scenario.database());
   }
 
@@ -281,10 +281,9 @@ final class TestCase implements AutoCloseable {
     }
   }
 
-  /// The value of `trivet.matrix.case` that repeats it.
   @Override
   public String toString() {
-    return scenario + "/" + command.name() + "/" + seed + " (" + plan.type() + ")";
+    return sample + " (" + plan.type() + ")";
   }
 
   /// A blocking command would wait forever for data that a cache has refused.

@@ -134,7 +134,7 @@ public final class FrameApplier implements AutoCloseable {
     long record = table.record(cell);
     if (!RecordDescriptor.isExpanded(record)) {
       return !RecordDescriptor.isFlagged(record, RecordDescriptor.VALUE_COLD)
- && !padsMuch(effect, RecordDescriptor.valueLength(record));
+          && !padsMuch(effect, RecordDescriptor.valueLength(record));
     }
     if (padsMuch(effect, 0)) { // an earlier frame of the run deletes the collection
       return false;

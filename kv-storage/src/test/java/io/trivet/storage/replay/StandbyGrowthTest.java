@@ -2,16 +2,16 @@ package io.trivet.storage.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.storage.key.Slot;
-import io.trivet.storage.thread.Partitions;
-import io.trivet.storage.time.SettableClock;
-import io.trivet.storage.value.Bytes;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.cold.ReadRoom;
 import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.store.ModelStore;
+import io.trivet.storage.thread.Partitions;
+import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
