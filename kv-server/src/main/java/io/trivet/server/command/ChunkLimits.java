@@ -8,10 +8,12 @@ import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.txn.ChunkReader;
+import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
 import io.trivet.storage.value.ZSetValue;
+import java.util.List;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +91,46 @@ public record ChunkLimits(long wholeBytes) {
     return switch (command) {
       case ChunkedCommand.Transfer transfer -> copyableBytes(transfer.source(), txn) > wholeBytes;
       case ChunkedCommand.Combination combination -> resultBytes(combination, txn) > wholeBytes;
+      case ChunkedCommand.Computation _ -> false; // see areExceededByResult
     };
+  }
+
+  /// Whether a command that has just run has stored more than [#wholeBytes].
+  public boolean areExceededByResult(ChunkedCommand.Computation command, KeyspaceTxn txn) {
+    return txn.keyspace().allowsFormat4()
+        && copyableBytes(command.output().target().key(), txn) > wholeBytes;
+  }
+
+  /// Whether the handler of a command would load too much at once: a large stream, or strings that
+  /// fill half of the memory. This loads neither, and is no access.
+  public boolean areExceededByColdSources(
+      ChunkedCommand command, KeyspaceTxn txn, ServerAccess server) {
+    if (!txn.keyspace().allowsFormat4()) {
+      return false;
+    }
+    return switch (command) {
+      case ChunkedCommand.Transfer _ ->
+          coldBytes(command.sources(), ValueType.STREAM, txn) > wholeBytes;
+      case ChunkedCommand.Combination combination ->
+          combination.type() == ValueType.STRING
+              && coldBytes(command.sources(), ValueType.STRING, txn)
+                  > Math.max(wholeBytes, memoryBytes(server) / 2);
+      case ChunkedCommand.Computation _ -> false;
+    };
+  }
+
+  /// The size of all values of a type, or 0 if they are all in memory.
+  private static long coldBytes(List<Bytes> keys, ValueType type, KeyspaceTxn txn) {
+    ColdPages.gather(keys.size(), i -> txn.type(keys.get(i)));
+    List<ChunkReader> values =
+        keys.stream()
+            .filter(key -> txn.type(key) == type)
+            .distinct()
+            .map(key -> new ChunkReader(txn, key))
+            .toList();
+    return values.stream().anyMatch(ChunkReader::isCold)
+        ? values.stream().mapToLong(ChunkReader::bytes).sum()
+        : 0;
   }
 
   private static long copyableBytes(Bytes key, KeyspaceTxn txn) {

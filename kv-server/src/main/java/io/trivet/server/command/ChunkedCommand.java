@@ -5,8 +5,10 @@ import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.merge.MergeJoin;
 import io.trivet.storage.merge.SourceCell;
 import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ChunkCell;
+import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.ScoredVisitor;
 import io.trivet.storage.value.ValueType;
 import io.trivet.storage.value.ZSetValue;
@@ -30,6 +32,17 @@ public sealed interface ChunkedCommand {
   /// @param removal the event of the source; null if that stays
   record Transfer(
       Bytes source, Store output, boolean replaces, @Nullable KeyEvent removal, Reply reply)
+      implements ChunkedCommand {
+    @Override
+    public List<Bytes> sources() {
+      return List.of(source);
+    }
+  }
+
+  /// A list or sorted set that the source's shard computes in memory, and then sends in chunks.
+  ///
+  /// @param result changes nothing; may throw the command's error
+  record Computation(Bytes source, Store output, Function<KeyspaceTxn, CollectionValue> result)
       implements ChunkedCommand {
     @Override
     public List<Bytes> sources() {
@@ -78,7 +91,7 @@ public sealed interface ChunkedCommand {
   /// What becomes of a result.
   sealed interface Output {}
 
-  /// It replaces the value of a key. A [Combination] replies with its size.
+  /// It replaces the value of a key. All but a [Transfer] reply with its size.
   record Store(DatabaseKey target, KeyEvent event) implements Output {
     /// The same in the database of a call.
     public Store(Call call, KeyArg target, KeyEvent event) {

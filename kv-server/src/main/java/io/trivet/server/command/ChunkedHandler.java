@@ -18,12 +18,29 @@ public record ChunkedHandler(
     return whole.execute(call, txn);
   }
 
+  /// The same for a command that runs on a worker.
+  public record OnWorker(
+      WholeKeyspaceHandler whole, Function<Call, @Nullable ChunkedCommand> chunked)
+      implements WholeKeyspaceHandler {
+    @Override
+    public Reply execute(Call call, KeyspaceTxn txn) {
+      return whole.execute(call, txn);
+    }
+  }
+
+  /// Whether some calls of a command can run in chunks.
+  public static boolean isDeclaredBy(CommandSpec spec) {
+    return spec.handler() instanceof ChunkedHandler || spec.handler() instanceof OnWorker;
+  }
+
   /// What a call does in chunks; null if it cannot run in that way.
   ///
   /// @throws io.trivet.server.reply.CommandError if its arguments are invalid
   public static @Nullable ChunkedCommand describe(Call call) {
-    return call.spec().handler() instanceof ChunkedHandler handler
-        ? handler.chunked.apply(call)
-        : null;
+    return switch (call.spec().handler()) {
+      case ChunkedHandler handler -> handler.chunked.apply(call);
+      case OnWorker handler -> handler.chunked.apply(call);
+      default -> null;
+    };
   }
 }

@@ -31,6 +31,7 @@ import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ScanLimitException;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The only caller of handlers that use data (ADR 0108). Each method first applies the client's
@@ -153,25 +154,32 @@ public final class CommandExecutor {
     if (tracker != null) {
       tracker.executes(CommandTraits.isTracked(call.spec()), txn);
     }
-    load(txn, keys);
-    if (call.spec().handler() instanceof ChunkedHandler && needsChunks(txn, session, call)) {
+    if (call.spec().handler() instanceof ChunkedHandler && needsChunks(txn, session, call, keys)) {
       throw RollbackException.forOtherShard();
     }
+    load(txn, keys);
   }
 
   /// Whether the request must restart as a coordinated transaction, which can stage a large result
-  /// (ADR 0115). Within a shard, values are renamed by reference, and a string must fit in memory
-  /// anyway.
-  private static boolean needsChunks(OwnedTxn txn, Session session, Call call) {
-    if (txn.isReadOnly()
-        || !(ChunkedHandler.describe(call) instanceof ChunkedCommand.Combination command)
-        || command.type() == ValueType.STRING) {
+  /// (ADR 0115). Within a shard, that is for the algebra of sets, and for sources that are too
+  /// large to load.
+  private static boolean needsChunks(
+      OwnedTxn txn, Session session, Call call, @Nullable KeyLocks keys) {
+    ChunkedCommand command = txn.isReadOnly() ? null : ChunkedHandler.describe(call);
+    ChunkLimits limits = command == null ? null : ChunkLimits.of(session.server());
+    if (command == null || limits == null) {
       return false;
     }
-    ChunkLimits limits = ChunkLimits.of(session.server());
-    return limits != null
-        && limits.areExceededBy(command, txn)
-        && (!mayPreventEviction(session, call) || limits.asLastResort().areExceededBy(command, txn))
+    ValueType combined = command instanceof ChunkedCommand.Combination each ? each.type() : null;
+    if (combined != ValueType.STRING) {
+      load(txn, keys);
+    }
+    Predicate<ChunkLimits> areExceeded =
+        combined == null || combined == ValueType.STRING
+            ? each -> each.areExceededByColdSources(command, txn, session.server())
+            : each -> each.areExceededBy(command, txn);
+    return areExceeded.test(limits)
+        && (!mayPreventEviction(session, call) || areExceeded.test(limits.asLastResort()))
         && QueueExecution.isRepeatable(session.transaction())
         && CrossShardRules.mayRestartInOwnShard(session);
   }

@@ -421,8 +421,11 @@ public final class CheckpointSource {
       return true;
     }
 
+    /// A staged stream is not, because its transfer would drop the parts.
     private boolean isShownInParts(long record, CollectionValue collection) {
-      return !collection.hasPageRows() && isLarge(record, collection);
+      return table.space().id() != Space.STAGING_ID
+          && !collection.hasPageRows()
+          && isLarge(record, collection);
     }
 
     private boolean isLarge(long record, CollectionValue collection) {
@@ -523,8 +526,8 @@ public final class CheckpointSource {
       long heapBytes = collection.heapBytes();
       DirtySink.Place place = place(record, keepsRows(record, collection));
       PagedForm form = collection.paged();
-      if (form != null && form.location() != null) {
-        relocate(record, place, form);
+      if (collection.location() != null) {
+        relocate(record, place, collection);
       }
       RowSnapshot pages =
           form != null && collection.hasPageRows() && isLarge(record, collection)
@@ -545,12 +548,12 @@ public final class CheckpointSource {
     }
 
     /// Has the rows of a collection copied to its key, if they are under another.
-    private void relocate(long record, DirtySink.Place place, PagedForm form) {
-      RowLocation from = Objects.requireNonNull(form.location());
+    private void relocate(long record, DirtySink.Place place, CollectionValue collection) {
+      RowLocation from = Objects.requireNonNull(collection.location());
       if (!from.isAt(place.space(), keyOf(record))) {
         RowLocation to = new RowLocation(place.space(), place.slot(), keyOf(record));
-        sink.copyRows(place, from, to, form.pages().rowNames());
-        keyspace.transfers().relocate(form, to);
+        sink.copyRows(place, from, to, collection.rowNames());
+        keyspace.transfers().relocate(collection, to);
       }
     }
 

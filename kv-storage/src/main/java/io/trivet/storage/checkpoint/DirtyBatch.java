@@ -16,6 +16,7 @@ import io.trivet.storage.table.Space;
 import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.RowLocation;
+import io.trivet.storage.value.StreamValue;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the checkpoint's; its methods as a sink run under a slot lock.
 final class DirtyBatch implements DirtySink {
+  /// A stream with more changed rows is copied without its slot's lock.
+  private static final int FEW_ROWS = 4;
 
   private final StoreBatch rows = new StoreBatch();
 
@@ -45,6 +48,9 @@ final class DirtyBatch implements DirtySink {
   private final Set<Integer> slots = new LinkedHashSet<>();
   private final Queue<Pages> pages = new ArrayDeque<>();
   private final StoreBatch shadowPages = new StoreBatch();
+
+  /// Writes of the rows of large streams. They share the blocks, which may take half of the heap.
+  private final Queue<Runnable> streamRows = new ArrayDeque<>();
 
   /// The hash orders of the expanded collections in this batch.
   private final Set<Long> collections = new HashSet<>();
@@ -177,9 +183,25 @@ final class DirtyBatch implements DirtySink {
       isLastCollectionStored =
           collections.add(place.order()) && collection.hasStoredRows() && !place.hasRows();
       EntryRow.writeElements(rows.array(), at, collection);
-      putRows(rows, place, collection, Long.MAX_VALUE);
+      if (collection instanceof StreamValue && collection.changedRowCount() > FEW_ROWS) {
+        deferRows(place, collection);
+      } else {
+        putRows(rows, place, collection, Long.MAX_VALUE);
+      }
     }
     list(place);
+  }
+
+  private void deferRows(Place place, CollectionValue stream) {
+    StoreKey name =
+        new StoreKey().rows(place.space(), place.slot(), place.keyAddress(), place.keyLength());
+    int prefixLength = name.length();
+    stream.takeChangedRows(
+        Long.MAX_VALUE,
+        (row, value) -> {
+          streamRows.add(() -> putRow(rows, name.row(prefixLength, row), value));
+          pageBytes += (long) prefixLength + row.length + (value == null ? 0 : value.length);
+        });
   }
 
   @Override
@@ -246,13 +268,17 @@ final class DirtyBatch implements DirtySink {
         pages.remove();
       }
     }
-    return pages.isEmpty();
+    while (!streamRows.isEmpty() && rows.size() < bytes) {
+      streamRows.remove().run();
+    }
+    return pages.isEmpty() && streamRows.isEmpty();
   }
 
   /// Ends [#addPages], and frees what a failure has left.
   void endPages() {
     pages.forEach(each -> each.snapshot.close());
     pages.clear();
+    streamRows.clear();
     pageBytes = 0;
   }
 

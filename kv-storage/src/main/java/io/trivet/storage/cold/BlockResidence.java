@@ -69,17 +69,12 @@ public final class BlockResidence {
               lacks.add(new Lack(block, block.bytes()));
             }
           }
-          RowLocation location = location(collection);
+          RowLocation location = collection.location();
           PageAddress address =
               keyspace.transfers().address(location, key.space(), key.slot(), key.key());
           found[0] = new Lacks(lacks, bytes, address, location);
         });
     return found[0];
-  }
-
-  private static @Nullable RowLocation location(CollectionValue collection) {
-    PagedForm form = collection.paged();
-    return form == null ? null : form.location();
   }
 
   /// Gives the blocks that are still lacking the values of their rows, unless those are not at
@@ -94,7 +89,7 @@ public final class BlockResidence {
     withCollection(
         key,
         (collection, paging) -> {
-          if (!Objects.equals(location, location(collection))) {
+          if (!Objects.equals(location, collection.location())) {
             return;
           }
           long before = collection.heapBytes();
@@ -149,11 +144,24 @@ public final class BlockResidence {
     CollectionValue collection = collection(table, record);
     Paging paging = paging(table, collection);
     boolean hasUnflushedBlocks =
-        collection instanceof StreamValue && (table.isBeingCheckpointed() || table.isUnflushed());
+        collection instanceof StreamValue
+            && (hasUnflushedRows(table) || hasUnflushedRows(stagingTable(collection)));
     return paging != null
         && !hasUnflushedBlocks
         && RecordDescriptor.isFlagged(record, RecordDescriptor.ROWS_CURRENT)
         && paging.canCool();
+  }
+
+  private static boolean hasUnflushedRows(@Nullable SlotTable table) {
+    return table != null && (table.isBeingCheckpointed() || table.isUnflushed());
+  }
+
+  /// The table through which an adopted stream's rows were stored; it is in the same slot.
+  private @Nullable SlotTable stagingTable(CollectionValue stream) {
+    RowLocation location = stream.location();
+    return location == null || location.space() != Space.STAGING_ID
+        ? null
+        : keyspace.tableIfAny(location.slot(), keyspace.databases().staging());
   }
 
   /// Whether a record that [#canCool] has so little in memory that it had better go as a whole.

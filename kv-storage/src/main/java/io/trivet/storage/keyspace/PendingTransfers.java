@@ -3,7 +3,7 @@ package io.trivet.storage.keyspace;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.Bytes;
-import io.trivet.storage.value.PagedForm;
+import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.RowLocation;
 import java.util.HashMap;
 import java.util.List;
@@ -131,9 +131,9 @@ public final class PendingTransfers {
   }
 
   /// The batch copies the rows of a collection to `target`; under its slot's lock.
-  public synchronized void relocate(PagedForm form, RowLocation target) {
-    origins.put(target, Objects.requireNonNull(form.location()));
-    form.location(target);
+  public synchronized void relocate(CollectionValue value, RowLocation target) {
+    origins.put(target, Objects.requireNonNull(value.location()));
+    value.location(target);
   }
 
   /// Whether a checkpoint has begun the batch, and so may hold former copies of pages.
@@ -165,7 +165,7 @@ public final class PendingTransfers {
   }
 
   /// Where the cold pages of the collection at a key are, for as long as it keeps its
-  /// [PagedForm#location]; under its slot's lock.
+  /// [CollectionValue#location()]; under its slot's lock.
   public PageAddress address(@Nullable RowLocation location, int space, int slot, Bytes key) {
     return location == null ? new PageAddress(prefix(space, slot, key), null) : address(location);
   }

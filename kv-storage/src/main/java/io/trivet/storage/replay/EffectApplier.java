@@ -13,8 +13,10 @@ import io.trivet.storage.value.IndexedBlock;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.ValueType;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,9 @@ public final class EffectApplier {
   private final boolean isLive;
   private final ReplayedPages pages;
   private final Set<ColdKey> missing = new HashSet<>();
+
+  /// The staged stream that each key has adopted earlier in the frame.
+  private final Map<Entry, Entry> adoptedStreams = new HashMap<>();
 
   /// Applies through `txn`, which nobody else uses, over any image.
   public EffectApplier(OwnedTxn txn) {
@@ -125,6 +130,9 @@ public final class EffectApplier {
   private void end() {
     editor.end();
     pages.clear();
+    if (!adoptedStreams.isEmpty()) {
+      adoptedStreams.clear();
+    }
     txn.unlock();
   }
 
@@ -199,6 +207,10 @@ public final class EffectApplier {
         requireSource(transfer, entry, replaced);
         continue;
       }
+      Entry staged = adoptedStreams.isEmpty() ? null : adoptedStreams.get(entry);
+      if (staged != null && effect instanceof EffectRecord.OfStream ofStream) {
+        requireBlocks(staged, ofStream.change(), thinned);
+      }
       if (needsNothing || entry == null || replaced.contains(entry)) {
         continue;
       }
@@ -236,6 +248,9 @@ public final class EffectApplier {
           editor.requireValue(source);
         }
         hasColdPages = pages.transfer(source, target);
+        if (source.kind().type() == ValueType.STREAM) {
+          adoptedStreams.put(target, source);
+        }
       }
     } catch (ColdMissException e) {
       missing.addAll(e.keys());

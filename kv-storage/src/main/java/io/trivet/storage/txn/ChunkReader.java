@@ -11,6 +11,8 @@ import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.SetValue;
+import io.trivet.storage.value.StreamCursor;
+import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueChunk;
 import io.trivet.storage.value.ValueType;
 import io.trivet.storage.value.ZSetValue;
@@ -18,28 +20,39 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// Reads a string, hash, list, set or sorted set in [ValueChunk]s (ADR 0115). Positions stay valid
-/// between transactions while the key is reserved. A read is no access, and expires nothing.
+/// Reads a value in [ValueChunk]s (ADR 0115). Positions stay valid between transactions while the
+/// key is reserved. A read is no access, and expires nothing.
 ///
 /// Threads: the transaction's.
 public final class ChunkReader {
   private final KeyspaceTxn txn;
   private final Entry entry;
   private final ValueType type;
+  private final StreamCursor cursor;
 
-  /// A reader of an existing key in the transaction's database.
+  /// A reader of an existing key in the transaction's database. A string is loaded only when it is
+  /// read.
   ///
   /// @throws ColdMissException if the key must be loaded first
   public ChunkReader(KeyspaceTxn txn, Bytes key) {
+    this(txn, key, new StreamCursor());
+  }
+
+  /// The same with the cursor of earlier transactions, which a stream needs to be read in linear
+  /// time.
+  public ChunkReader(KeyspaceTxn txn, Bytes key, StreamCursor cursor) {
+    this.cursor = cursor;
     this.txn = txn;
-    this.entry = StagedValues.withoutExpiry(txn, () -> txn.lookup().whole(key));
+    this.entry = StagedValues.withoutExpiry(txn, () -> KeyExport.withSize(txn, key));
     this.type = Objects.requireNonNull(entry.kind().type(), "the key exists");
   }
 
   /// Whether its chunks make an exact copy, with the same encoding. Of the other collections, only
   /// sets and sorted sets can be read.
   public boolean isCopyable() {
-    return entry.kind() == RecordKind.STRING_RAW || entry.pagedForm() != null;
+    return entry.kind() == RecordKind.STRING_RAW
+        || type == ValueType.STREAM
+        || entry.pagedForm() != null;
   }
 
   /// The type of the value.
@@ -49,19 +62,34 @@ public final class ChunkReader {
 
   /// Roughly the size of the value.
   public long bytes() {
-    return entry.contentBytes();
+    return type == ValueType.STREAM ? stream().totalBytes() : entry.contentBytes();
+  }
+
+  /// Whether it is a string or a stream that is not wholly in memory.
+  public boolean isCold() {
+    return type == ValueType.STREAM
+        ? stream().entries().cooling().hasColdBlocks()
+        : entry.isValueCold();
+  }
+
+  private StreamValue stream() {
+    return (StreamValue) entry.value(ValueType.STREAM);
   }
 
   /// The number of elements, or of a string's blocks. These are the first cells.
   public long elementCount() {
     return type == ValueType.STRING
-        ? Math.ceilDiv(entry.valueLength(), ChunkCell.BLOCK_BYTES)
+        ? Math.ceilDiv(entry.stringLength(), ChunkCell.BLOCK_BYTES)
         : entry.value(type).size();
   }
 
   /// The number of all cells.
   public long cellCount() {
-    return type == ValueType.STRING ? elementCount() : ChunkAppender.cellCount(form());
+    return switch (type) {
+      case STRING -> elementCount();
+      case STREAM -> stream().rowCount();
+      case HASH, LIST, SET, ZSET -> ChunkAppender.cellCount(form());
+    };
   }
 
   /// The first of the cells `[from, to)`: at least one, and up to about `maxBytes` of heap.
@@ -71,7 +99,13 @@ public final class ChunkReader {
     if (type == ValueType.STRING) {
       return readBlocks(from, Math.min(to, from + Math.ceilDiv(maxBytes, ChunkCell.BLOCK_BYTES)));
     }
-    PageSet pages = form().pages();
+    return type == ValueType.STREAM
+        ? cursor.read(stream(), from, to, maxBytes, new StreamView(txn, entry)::require)
+        : read(type, form().pages(), from, to, maxBytes);
+  }
+
+  /// The same for the pages of a collection, which need not belong to a key.
+  public static ValueChunk read(ValueType type, PageSet pages, long from, long to, int maxBytes) {
     int tree = from < pages.tree(0).size() ? 0 : 1;
     long offset = tree == 0 ? 0 : pages.tree(0).size();
     int end = (int) Math.min(to - offset, pages.tree(tree).size());
@@ -80,6 +114,7 @@ public final class ChunkReader {
   }
 
   private ValueChunk readBlocks(long from, long to) {
+    txn.lookup().requireValue(entry);
     List<ChunkCell> blocks = new ArrayList<>();
     for (long block = from; block < to; block++) {
       int start =

@@ -15,6 +15,7 @@ import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.RowLocation;
+import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -112,45 +113,57 @@ final class CollectionTransfers {
   /// such collection was stored later, and so was a deletion of the target that is still to come.
   void replay(Entry from, Entry to, boolean isMove, long expiresAtMs) {
     ValueType type = from.kind().type();
-    if (type == null
-        || (type == ValueType.STRING && from.space() != Space.STAGING_ID)
-        || type == ValueType.STREAM
-        || from.isEmptied()) {
+    boolean mustBeStaged = type == ValueType.STRING || type == ValueType.STREAM;
+    if (type == null || (mustBeStaged && from.space() != Space.STAGING_ID) || from.isEmptied()) {
       txn.changes().delete(to);
       return;
     }
     made.add(describe(from, to, isMove));
-    if (from.pagedForm() != null || type == ValueType.STRING) {
+    if (from.pagedForm() != null || mustBeStaged) {
       run(from, to, isMove, expiresAtMs);
     } else { // packed, by other limits than the primary's
       txn.changes().putCollection(to, from.value(type).copy(), expiresAtMs);
     }
   }
 
-  private static Transfer describe(Entry from, Entry to, boolean isMove) {
-    PagedForm form = from.pagedForm();
+  private Transfer describe(Entry from, Entry to, boolean isMove) {
     return new Transfer(
         new PendingTransfers.Name(from.space(), from.key()),
         new PendingTransfers.Name(to.space(), to.key()),
         isMove,
-        form != null && form.isStoredInPages() ? form.pages().contentBytes() : 0);
+        storedBytes(from));
+  }
+
+  private long storedBytes(Entry entry) {
+    if (entry.kind().type() == ValueType.STREAM && !txn.keyspace().isVolatile()) {
+      return ((StreamValue) entry.value(ValueType.STREAM)).totalBytes();
+    }
+    PagedForm form = entry.pagedForm();
+    return form != null && form.isStoredInPages() ? form.pages().contentBytes() : 0;
+  }
+
+  /// Whether the next checkpoint copies its rows, of which a stream may have none yet.
+  private static boolean keepsRows(CollectionValue value) {
+    PagedForm form = value.paged();
+    return value instanceof StreamValue || (form != null && form.isStoredInPages());
   }
 
   private void run(Entry from, Entry to, boolean isMove, long expiresAtMs) {
     ValueType type = Objects.requireNonNull(from.kind().type());
     txn.changes().writeBack(from);
-    if (from.pagedForm() == null) { // only a staged value
+    if (from.pagedForm() == null && type != ValueType.STREAM) { // only a staged value
       moveWithUndo(from, to, type, expiresAtMs);
       return;
     }
     CollectionValue value = from.value(type);
-    PagedForm form = Objects.requireNonNull(value.paged());
-    if (form.location() == null && form.isStoredInPages()) {
-      form.location(new RowLocation(from.space(), from.table().slot(), from.key()));
+    if (value.location() == null && keepsRows(value)) {
+      value.location(new RowLocation(from.space(), from.table().slot(), from.key()));
     }
     Origin origin = origins.getOrDefault(value, new Origin(from, value));
     if (!isMove) {
-      CollectionValue copy = form.fork(txn.keyspace().nativePages(), from.table().durableRound());
+      CollectionValue copy =
+          Objects.requireNonNull(value.paged())
+              .fork(txn.keyspace().nativePages(), from.table().durableRound());
       origins.put(copy, origin);
       place(to, copy, expiresAtMs);
       return;
@@ -186,9 +199,9 @@ final class CollectionTransfers {
     CollectionValue value = source.value(type);
     txn.changes().discard(source);
     PagedForm form = value.paged();
-    if (form == null || !form.isStoredInPages()) {
+    if (!keepsRows(value)) {
       value.forgetStoredRows();
-    } else if (!isInStep) {
+    } else if (form != null && !isInStep) {
       form.pages().leaveRounds(source.table().durableRound());
     }
     place(target, value, expiresAtMs);

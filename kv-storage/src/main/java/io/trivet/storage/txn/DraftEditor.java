@@ -169,9 +169,11 @@ public final class DraftEditor {
     return newPart(labels());
   }
 
-  private static boolean isCold(Entry entry) {
+  private boolean isCold(Entry entry) {
     ValueType type = entry.kind().type();
     return entry.isValueCold()
+        || (type == ValueType.STREAM
+            && new StreamView(txn, entry).value().entries().cooling().hasColdBlocks())
         || (entry.isExpanded() && type != null && entry.value(type).hasColdPages());
   }
 

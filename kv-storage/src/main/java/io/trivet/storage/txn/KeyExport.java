@@ -24,8 +24,14 @@ public final class KeyExport {
   ///
   /// @throws ColdMissException if the key must be loaded first; the pages of a collection need not
   public static long contentBytes(KeyspaceTxn txn, Bytes key) {
-    Entry entry = txn.lookup().whole(key);
+    Entry entry = withSize(txn, key);
     return entry.isLive() ? entry.contentBytes() : 0;
+  }
+
+  /// The entry of a key with what tells its size: a string may stay on disk.
+  static Entry withSize(KeyspaceTxn txn, Bytes key) {
+    Entry entry = txn.lookup().entry(key);
+    return entry.kind().isString() ? entry : txn.lookup().whole(key);
   }
 
   /// Writes the effect, and changes nothing. That of an absent key is a deletion.

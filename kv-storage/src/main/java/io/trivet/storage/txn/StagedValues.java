@@ -12,12 +12,12 @@ import io.trivet.storage.value.ChunkCell;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.PagedForm;
+import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueChunk;
 import io.trivet.storage.value.ValueType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
 
 /// Large values that are built in many frames, before one effect gives them to their keys (ADR
@@ -81,6 +81,8 @@ public final class StagedValues {
       txn.changes()
           .putRange(
               entry, Math.toIntExact(chunk.position() * ChunkCell.BLOCK_BYTES), chunk.string());
+    } else if (chunk.type() == ValueType.STREAM) {
+      appendRows(entry, chunk);
     } else if (txn.keyspace().isVolatile()) {
       addElements(entry, chunk);
     } else {
@@ -94,6 +96,24 @@ public final class StagedValues {
       txn.effects().appendChunk(entry, chunk.encode());
       addCells(entry, chunk);
     }
+  }
+
+  private void appendRows(Entry entry, ValueChunk chunk) {
+    if (!continues(entry, chunk)) {
+      throw outOfOrder(chunk);
+    }
+    txn.keyspace().requireRoom(chunk.cells().stream().mapToLong(ChunkCell::heapBytes).sum(), true);
+    txn.effects().appendChunk(entry, chunk.encode());
+    addCells(entry, chunk);
+  }
+
+  private static boolean continues(Entry entry, ValueChunk chunk) {
+    if (entry.kind().type() == ValueType.STREAM) {
+      return chunk.type() == ValueType.STREAM
+          && chunk.position() == ((StreamValue) entry.value(ValueType.STREAM)).rowCount();
+    }
+    PagedForm form = entry.pagedForm();
+    return form == null ? chunk.position() == 0 : ChunkAppender.continues(form, chunk);
   }
 
   private static IllegalStateException outOfOrder(ValueChunk chunk) {
@@ -128,8 +148,7 @@ public final class StagedValues {
     } catch (CorruptValueException e) {
       throw new CorruptEffectException("effect with an " + e.getMessage());
     }
-    PagedForm form = entry.pagedForm();
-    if (form == null ? chunk.position() == 0 : ChunkAppender.continues(form, chunk)) {
+    if (continues(entry, chunk)) {
       addCells(entry, chunk);
     }
   }
@@ -139,7 +158,7 @@ public final class StagedValues {
       CollectionValue value = ChunkAppender.create(chunk, txn.keyspace().limits().pages());
       txn.changes().place(entry, value, KeyspaceTxn.NEVER);
     } else {
-      ChunkAppender.append(Objects.requireNonNull(entry.value(chunk.type()).paged()), chunk);
+      ChunkAppender.append(entry.value(chunk.type()), chunk);
       entry.valueChanged();
       txn.touch(entry);
     }

@@ -18,7 +18,7 @@ public final class BlockCooling implements Paging {
   /// Blocks in memory that were stored once. Some may have changed since.
   private final Set<IndexedBlock> stored = new LinkedHashSet<>(0);
 
-  private int coldBlocks;
+  private long coldBytes;
 
   BlockCooling(StreamLedger ledger, NavigableMap<StreamId, IndexedBlock> index) {
     this.ledger = ledger;
@@ -26,7 +26,12 @@ public final class BlockCooling implements Paging {
   }
 
   public boolean hasColdBlocks() {
-    return coldBlocks > 0;
+    return coldBytes > 0;
+  }
+
+  /// The size of the cold blocks.
+  public long coldBytes() {
+    return coldBytes;
   }
 
   @Override
@@ -42,7 +47,7 @@ public final class BlockCooling implements Paging {
     long before = block.heapBytes();
     block.warm(value);
     ledger.grow(0, block.heapBytes() - before);
-    coldBlocks--;
+    coldBytes -= block.bytes();
     stored.add(block);
   }
 
@@ -59,7 +64,7 @@ public final class BlockCooling implements Paging {
       blocks.remove();
       long before = block.heapBytes();
       block.cool();
-      coldBlocks++;
+      coldBytes += block.bytes();
       freed += before - block.heapBytes();
       if (freed >= bytes) {
         break;
@@ -90,12 +95,12 @@ public final class BlockCooling implements Paging {
 
   /// The block has come into the index.
   void added(IndexedBlock block) {
-    coldBlocks += block.isCold() ? 1 : 0;
+    coldBytes += block.isCold() ? block.bytes() : 0;
   }
 
   /// The block has left the index.
   void dropped(IndexedBlock block) {
-    coldBlocks -= block.isCold() ? 1 : 0;
+    coldBytes -= block.isCold() ? block.bytes() : 0;
     stored.remove(block);
   }
 }

@@ -3,14 +3,20 @@ package io.trivet.storage.value;
 import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.page.PageSet;
 import io.trivet.storage.page.PageTree;
+import java.util.Objects;
 
-/// Builds a paged collection from its [ValueChunk]s. Until the last one, the two trees of a sorted
-/// set or hash disagree, so only their pages may be used.
+/// Builds a stream or a paged collection from its [ValueChunk]s. Until the last one, the two trees
+/// of a sorted set or hash disagree, so only their pages may be used.
 public final class ChunkAppender {
   private ChunkAppender() {}
 
   /// A collection on the heap that has only its first chunk.
   public static CollectionValue create(ValueChunk first, PageLimits limits) {
+    if (first.type() == ValueType.STREAM) {
+      StreamValue stream = StreamValue.create();
+      append(stream, first);
+      return stream;
+    }
     PagedForm form = PagedForm.create(first.type(), limits, first.seed());
     append(form, first);
     return form.value();
@@ -38,7 +44,15 @@ public final class ChunkAppender {
   }
 
   /// Adds the chunk that [#continues] the collection.
-  public static void append(PagedForm form, ValueChunk chunk) {
+  public static void append(CollectionValue value, ValueChunk chunk) {
+    if (value instanceof StreamValue stream) {
+      chunk.cells().forEach(row -> stream.addRow(row.name().array(), row.payload().array()));
+    } else {
+      append(Objects.requireNonNull(value.paged()), chunk);
+    }
+  }
+
+  private static void append(PagedForm form, ValueChunk chunk) {
     PageSet pages = form.pages();
     if (chunk.tree() == pages.treeCount()) {
       form.addTimes();

@@ -25,6 +25,11 @@ public record ChunkCell(long key, Bytes name, Bytes payload, long number) {
     return new ChunkCell(key, member, Bytes.EMPTY, PagedScores.number(score));
   }
 
+  /// The cell of a list's element.
+  public static ChunkCell ofListElement(Bytes element) {
+    return PagedElements.cell(element);
+  }
+
   /// The score in a cell of a sorted set's first tree.
   public double score() {
     return PagedScores.score(number);

@@ -1,6 +1,8 @@
 package io.trivet.storage.value;
 
 import io.trivet.storage.page.RowSink;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A hash, list, set, sorted set or stream, packed or expanded.
@@ -132,6 +134,22 @@ public abstract sealed class CollectionValue
   public boolean hasStoredRows() {
     PagedForm paged = paged();
     return paged != null && paged.hasStoredRows();
+  }
+
+  /// Where its stored rows are; null if they have always been under its own key.
+  public @Nullable RowLocation location() {
+    return pagedForm == null ? null : pagedForm.location();
+  }
+
+  /// Sets the [#location()] of an expanded value.
+  public void location(RowLocation next) {
+    Objects.requireNonNull(pagedForm).location(next);
+  }
+
+  /// All names that the stored rows of an expanded value can have, in order. The result may be
+  /// consumed without the slot's lock.
+  public Stream<byte[]> rowNames() {
+    return Objects.requireNonNull(pagedForm).pages().rowNames();
   }
 
   /// Notes that no row is stored any more, because the value now belongs to another key. No page

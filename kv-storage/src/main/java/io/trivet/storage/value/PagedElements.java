@@ -66,6 +66,12 @@ final class PagedElements {
     return element(name, name.length > 0 ? 0 : position.number());
   }
 
+  /// The cell of an element.
+  static ChunkCell cell(Bytes element) {
+    long number = number(element.array());
+    return new ChunkCell(0, number == 0 ? element : Bytes.EMPTY, Bytes.EMPTY, number);
+  }
+
   /// The element in a cell.
   static Bytes element(byte[] name, long number) {
     return number == 0 ? Bytes.of(name) : readNumber(number, new ElementReader()).copy();

@@ -22,7 +22,8 @@ import java.util.zip.CRC32C;
 /// id of the first entry that the block had, and its fields are that entry's. No entry depends on
 /// another, so one is removed by closing the gap.
 ///
-/// Invariants: ids ascend, from the base on.
+/// Invariants: ids ascend, from the base on. An array without spare room is never changed, because
+/// [#rowValue] shares it.
 final class StreamBlock {
   private static final long OBJECT_BYTES = 176; // with its row's name and last id
 
@@ -121,8 +122,15 @@ final class StreamBlock {
     return row;
   }
 
+  /// Read-only.
   byte[] rowValue() {
-    return Arrays.copyOf(bytes, end);
+    return end == bytes.length ? bytes : Arrays.copyOf(bytes, end);
+  }
+
+  private void unshare() {
+    if (end == bytes.length) {
+      bytes = bytes.clone();
+    }
   }
 
   int count() {
@@ -230,6 +238,7 @@ final class StreamBlock {
     }
     countAppended(1, entry.id());
     return () -> {
+      unshare();
       end = formerEnd;
       shownAt = 0;
       countAppended(-1, formerId);
@@ -254,6 +263,7 @@ final class StreamBlock {
 
   /// Removes the entries with the indexes `[from, to)`, not all; returns what takes that back.
   Runnable remove(int from, int to) {
+    unshare();
     int at = offsetOf(from);
     byte[] removed = Arrays.copyOfRange(bytes, at, offsetOf(to));
     StreamId formerId = lastId;
@@ -283,7 +293,7 @@ final class StreamBlock {
 
   /// Gives up the room for more entries.
   void shrink() {
-    bytes = end == bytes.length ? bytes : rowValue();
+    bytes = rowValue();
   }
 
   private void reserve(StreamEntry entry) {

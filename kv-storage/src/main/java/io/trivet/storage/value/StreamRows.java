@@ -2,9 +2,13 @@ package io.trivet.storage.value;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A stream as rows.
@@ -115,14 +119,96 @@ final class StreamRows {
       visitor.accept(group(group.name()));
       group.consumers().keySet().forEach(name -> visitor.accept(consumer(group.name(), name)));
       for (StreamId id : group.owners().keySet()) {
-        visitor.accept(
-            group.isReleased(id) ? released(group.name(), id) : pending(group.name(), id));
+        visitor.accept(pendingOrReleased(group, id));
       }
     }
     if (stream.producers().idempotency() != null) {
       visitor.accept(IDEMPOTENCY_ROW);
     }
     stream.producers().all().forEach(entry -> visitor.accept(produced(entry)));
+  }
+
+  /// The row that follows an existing one in [#forEachName], with blocks; null after the last.
+  static @Nullable Bytes next(StreamValue stream, Bytes name) {
+    ByteBuffer row = ByteBuffer.wrap(name.array());
+    byte kind = row.get();
+    StreamProducers producers = stream.producers();
+    return switch (kind) {
+      case HEAD, BLOCK -> {
+        StreamId base = stream.entries().blocks().higherKey(kind == HEAD ? StreamId.MIN : id(row));
+        yield base != null
+            ? block(base)
+            : groupOrProducers(stream, stream.groups().ceilingKey(Bytes.EMPTY));
+      }
+      case IDEMPOTENCY -> firstProduced(producers);
+      case PRODUCED -> producedAfter(producers, row);
+      default -> {
+        Bytes group = bytes(row, row.getInt());
+        Bytes next = nextInGroup(Objects.requireNonNull(stream.groups().get(group)), kind, row);
+        yield next != null ? next : groupOrProducers(stream, stream.groups().higherKey(group));
+      }
+    };
+  }
+
+  private static @Nullable Bytes nextInGroup(ConsumerGroup group, byte kind, ByteBuffer row) {
+    StreamId id;
+    if (kind == GROUP || kind == CONSUMER) {
+      Bytes consumer =
+          kind == GROUP
+              ? group.consumers().ceilingKey(Bytes.EMPTY)
+              : group.consumers().higherKey(rest(row));
+      if (consumer != null) {
+        return consumer(group.name(), consumer);
+      }
+      id = group.owners().ceilingKey(StreamId.MIN);
+    } else {
+      id = group.owners().higherKey(id(row));
+    }
+    return id == null ? null : pendingOrReleased(group, id);
+  }
+
+  private static Bytes pendingOrReleased(ConsumerGroup group, StreamId id) {
+    return group.isReleased(id) ? released(group.name(), id) : pending(group.name(), id);
+  }
+
+  private static @Nullable Bytes groupOrProducers(StreamValue stream, @Nullable Bytes group) {
+    if (group != null) {
+      return group(group);
+    }
+    return stream.producers().idempotency() != null
+        ? IDEMPOTENCY_ROW
+        : firstProduced(stream.producers());
+  }
+
+  private static @Nullable Bytes producedAfter(StreamProducers producers, ByteBuffer row) {
+    ProducedEntry entry = producers.find(bytes(row, row.getInt()), rest(row));
+    ProducedEntry next = producers.all().higher(Objects.requireNonNull(entry));
+    return next == null ? null : produced(next);
+  }
+
+  private static @Nullable Bytes firstProduced(StreamProducers producers) {
+    return producers.all().isEmpty() ? null : produced(producers.all().first());
+  }
+
+  /// A superset of the names of its rows and summaries, in order. They are rarely needed, so most
+  /// are encoded lazily, without the slot's lock.
+  static Stream<byte[]> sortedNames(StreamValue stream) {
+    List<Stream<Bytes>> names = new ArrayList<>();
+    names.add(Stream.of(HEAD_ROW, IDEMPOTENCY_ROW));
+    names.add(
+        List.copyOf(stream.entries().blocks().keySet()).stream()
+            .flatMap(base -> Stream.of(block(base), summary(base))));
+    names.add(List.copyOf(stream.producers().all()).stream().map(StreamRows::produced));
+    stream
+        .groups()
+        .forEach((name, group) -> {
+          names.add(Stream.of(group(name)));
+          names.add(List.copyOf(group.consumers().values()).stream().map(StreamConsumer::row));
+          names.add(
+              List.copyOf(group.owners().keySet()).stream()
+                  .flatMap(id -> Stream.of(pending(name, id), released(name, id))));
+        });
+    return names.stream().flatMap(some -> some.map(Bytes::array)).sorted(Arrays::compareUnsigned);
   }
 
   /// The value of a row; null if the stream has none of that name.

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A stream: entries in the order of their ids, and the groups that consume them (ADR 0020).
@@ -27,6 +28,7 @@ public final class StreamValue extends CollectionValue {
   private final NavigableMap<Bytes, ConsumerGroup> groups = new TreeMap<>();
   private StreamHead head = StreamHead.NEW;
   private @Nullable StreamProducers producers; // most streams have none
+  private @Nullable RowLocation location;
 
   private StreamValue() {
     super(ValueType.STREAM);
@@ -195,6 +197,11 @@ public final class StreamValue extends CollectionValue {
     return OBJECT_BYTES + ledger.heapBytes();
   }
 
+  /// About its size with the cold blocks, in O(1).
+  public long totalBytes() {
+    return heapBytes() + entries.cooling().coldBytes();
+  }
+
   @Override
   public long unpagedBytes() {
     return OBJECT_BYTES + IndexedBlock.OBJECT_BYTES * entries.blockCount() + ledger.partBytes();
@@ -298,7 +305,23 @@ public final class StreamValue extends CollectionValue {
   }
 
   @Override
+  public @Nullable RowLocation location() {
+    return location;
+  }
+
+  @Override
+  public void location(RowLocation next) {
+    location = next;
+  }
+
+  @Override
+  public Stream<byte[]> rowNames() {
+    return StreamRows.sortedNames(this);
+  }
+
+  @Override
   public void forgetStoredRows() {
+    location = null;
     ledger.clear();
     forEachRow(row -> ledger.added(row, 0, 0));
   }
@@ -306,7 +329,12 @@ public final class StreamValue extends CollectionValue {
   /// Returns what takes back the [#forgetStoredRows] that comes next, once the stream is again what
   /// it is now: the store has the only copy of its cold blocks.
   public Runnable keepStoredRows() {
-    return ledger.keep();
+    Runnable rows = ledger.keep();
+    RowLocation former = location;
+    return () -> {
+      rows.run();
+      location = former;
+    };
   }
 
   private void forEachRow(Consumer<Bytes> visitor) {

@@ -8,7 +8,8 @@ import java.util.List;
 ///
 /// A collection is the sequence of the cells of its first tree and then of its second. A copy that
 /// is built in this order only ever changes its last leaf, so it takes linear time however little
-/// of it is in memory. A string is the sequence of its blocks.
+/// of it is in memory. A string is the sequence of its blocks, and a stream that of its rows, each
+/// as a name and a payload.
 ///
 /// ```
 ///  type u8 | tree u8 | seed u64 | position u64 | ChunkCell*
@@ -43,8 +44,13 @@ public record ValueChunk(
     return Bytes.of(joined.array());
   }
 
-  /// A set or sorted set of only these members.
+  /// A list, set or sorted set of only these elements.
   public CollectionValue collection(EncodingLimits limits) {
+    if (type == ValueType.LIST) {
+      ListValue list = ListValue.create();
+      cells.forEach(cell -> list.pushLast(cell.listElement(), limits));
+      return list;
+    }
     if (type == ValueType.SET) {
       SetValue set = SetValue.create();
       cells.forEach(cell -> set.add(cell.name(), limits));
@@ -77,8 +83,7 @@ public record ValueChunk(
     int trees =
         switch (type) {
           case HASH, ZSET -> 2;
-          case STRING, LIST, SET -> 1;
-          case STREAM -> 0;
+          case STRING, LIST, SET, STREAM -> 1;
         };
     if (tree < 0 || tree >= trees) {
       throw new CorruptValueException("unknown tree " + tree + " of a " + type.wireName());

@@ -17,10 +17,14 @@ import io.trivet.storage.value.ValueType;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Evicts the pages of the collections of [PagedEdits], and notes what a simulation has really had
 /// of them: so it can assert that it has not passed for want of cold pages.
 public final class PageEviction {
+  /// A further key whose blocks it evicts.
+  public static final Bytes STREAM = Bytes.utf8("staged stream");
+
   private final Set<ValueType> coldTypes = EnumSet.noneOf(ValueType.class);
   private final Set<Bytes> inFormerRows = new HashSet<>();
   private boolean hadColdTimes;
@@ -29,7 +33,7 @@ public final class PageEviction {
   /// Evicts every page that may go; the keys stay.
   public void evict(Keyspace keyspace) {
     BlockResidence blocks = new BlockResidence(keyspace);
-    for (Bytes key : PagedEdits.KEYS) {
+    for (Bytes key : Stream.concat(PagedEdits.KEYS.stream(), Stream.of(STREAM)).toList()) {
       int slot = Slot.of(key.array());
       keyspace.locks().lock(slot);
       try {

@@ -68,7 +68,7 @@ final class MergeJoinTest {
     while (!join.isDone()) {
       ValueChunk chunk = ValueChunk.decode(join.next().encode());
       assertThat(ChunkAppender.continues(value.paged(), chunk)).isTrue();
-      ChunkAppender.append(value.paged(), chunk);
+      ChunkAppender.append(value, chunk);
     }
     return (ZSetValue) value;
   }

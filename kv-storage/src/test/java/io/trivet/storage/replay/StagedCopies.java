@@ -3,6 +3,7 @@ package io.trivet.storage.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.cold.ColdReader;
+import io.trivet.storage.cold.PageEviction;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
@@ -14,6 +15,7 @@ import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.ChunkReader;
+import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceModel;
 import io.trivet.storage.txn.KeyspaceModel.Held;
 import io.trivet.storage.txn.KeyspaceTxn;
@@ -23,6 +25,10 @@ import io.trivet.storage.txn.StagedValues;
 import io.trivet.storage.upkeep.StagingSweep;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ChunkCell;
+import io.trivet.storage.value.StreamChange;
+import io.trivet.storage.value.StreamCursor;
+import io.trivet.storage.value.StreamModel;
+import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueChunk;
 import io.trivet.storage.value.ValueType;
 import java.io.IOException;
@@ -37,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 /// copy continues after a restart or a rollback that has kept its frames, as a prepared transaction
 /// does.
 final class StagedCopies {
+
+  private static final Bytes STREAM = PageEviction.STREAM;
+
   private static final Bytes STRING = Bytes.utf8("staged string");
 
   /// The types of the values that were adopted.
@@ -46,18 +55,22 @@ final class StagedCopies {
   int abandoned;
 
   private final SplittableRandom random;
+  private final boolean hasStreams;
   private final List<ValueChunk> chunks = new ArrayList<>();
   private @Nullable Held value;
   private DatabaseKey target;
   private Bytes name;
   private int staged;
 
-  StagedCopies(long seed) {
+  /// @param hasStreams whether it stages random streams instead
+  StagedCopies(long seed, boolean hasStreams) {
+    this.hasStreams = hasStreams;
     this.random = new SplittableRandom(seed);
   }
 
   /// Returns the sequence of its frame, or 0.
   long step(OwnedTxn txn, KeyspaceModel model, ColdReader cold, long nowMs) throws IOException {
+    txn.keyspace().room((_, _) -> true); // in place of the limit of the recovery
     while (true) {
       List<ColdKey> missed;
       txn.begin(0, nowMs);
@@ -91,13 +104,25 @@ final class StagedCopies {
     }
     txn.keepUndo();
     new StagedValues(txn).adopt(name, value.expiresAtMs());
+    Object content =
+        value.value() instanceof StreamModel stream ? edit(txn, stream) : value.value();
     if (random.nextInt(3) == 0) {
       txn.takeBack();
     } else {
-      model.put(0, target.key(), value.value(), value.expiresAtMs());
+      model.put(0, target.key(), content, value.expiresAtMs());
       adopted.add(chunks.getFirst().type());
       value = null;
     }
+  }
+
+  /// Changes a stream in the frame that adopts it.
+  private StreamModel edit(OwnedTxn txn, StreamModel stream) {
+    StreamChange change =
+        random.nextBoolean()
+            ? new StreamChange.Remove(stream.someId(random))
+            : stream.randomChange(random, () -> STRING);
+    txn.edit(CollectionType.STREAM, STREAM).apply(change);
+    return stream.after(change);
   }
 
   private void begin(OwnedTxn txn, KeyspaceModel model) {
@@ -106,7 +131,9 @@ final class StagedCopies {
     staged = 0;
     txn.inspect();
     txn.lock(Slot.of(source.array()));
-    if (txn.exists(source) && new ChunkReader(txn, source).isCopyable()) {
+    if (hasStreams) {
+      beginStream();
+    } else if (txn.exists(source) && new ChunkReader(txn, source).isCopyable()) {
       ChunkReader reader = new ChunkReader(txn, source);
       for (long at = 0; at < reader.cellCount(); at = chunks.getLast().end()) {
         chunks.add(reader.read(at, reader.cellCount(), random.nextInt(1, 4000)));
@@ -117,6 +144,23 @@ final class StagedCopies {
       beginString();
     }
     name = new StagedValues(txn).newName(target);
+  }
+
+  private void beginStream() {
+    StreamValue stream = StreamValue.create();
+    StreamModel model = StreamModel.empty();
+    Bytes content = Bytes.of(new byte[random.nextInt(4) == 0 ? 6000 : 10]);
+    for (int i = 0; i < 80; i++) {
+      StreamChange change = model.randomChange(random, () -> content);
+      stream.apply(change);
+      model = model.after(change);
+    }
+    StreamCursor cursor = new StreamCursor();
+    for (long at = 0; at < stream.rowCount(); at = chunks.getLast().end()) {
+      chunks.add(cursor.read(stream, at, stream.rowCount(), random.nextInt(1, 2000), _ -> {}));
+    }
+    value = new Held(model, KeyspaceTxn.NEVER);
+    target = new DatabaseKey(0, STREAM);
   }
 
   private void beginString() {

@@ -7,6 +7,7 @@ import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.txn.Workload;
+import io.trivet.storage.value.ValueType;
 import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.Arrays;
@@ -20,13 +21,22 @@ final class StagingSimulationTest {
   @Test
   void aKeyHasAllOfAStagedValueOrNoneAndTheRestIsSwept() {
     for (long seed : TestSeeds.required(1)) {
-      StagedCopies copies = new StagedCopies(seed);
+      StagedCopies copies = new StagedCopies(seed, false);
       assertThatCode(() -> live(seed, copies)).as("seed %d", seed).doesNotThrowAnyException();
       if (seed == 1) {
         assertThat(copies.adopted).hasSize(5);
         assertThat(copies.continued).isPositive();
         assertThat(copies.abandoned).isPositive();
       }
+    }
+  }
+
+  @Test
+  void aStreamKeepsItsEntriesGroupsAndProducers() {
+    for (long seed : TestSeeds.required(1)) {
+      StagedCopies copies = new StagedCopies(seed, true);
+      assertThatCode(() -> live(seed, copies)).as("seed %d", seed).doesNotThrowAnyException();
+      assertThat(copies.adopted).containsExactly(ValueType.STREAM);
     }
   }
 

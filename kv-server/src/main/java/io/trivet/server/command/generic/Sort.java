@@ -21,6 +21,8 @@ import io.trivet.server.command.Block;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.Choice;
+import io.trivet.server.command.ChunkedCommand;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
@@ -31,6 +33,7 @@ import io.trivet.server.command.Token;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -71,7 +74,9 @@ public final class Sort {
           .clusterLimit(Sort::refusalInCluster)
           .acrossShards(acrossShards(call -> call.find(STORE)))
           .unnamedKeys(Sort::refusalWithoutAllKeys)
-          .wholeKeyspaceHandler((call, txn) -> execute(call, txn, call.find(STORE)));
+          .wholeKeyspaceHandler(
+              new ChunkedHandler.OnWorker(
+                  (call, txn) -> execute(call, txn, call.find(STORE)), Sort::chunked));
 
   /// The declaration of SORT_RO.
   public static final CommandSpec SORT_RO =
@@ -157,6 +162,15 @@ public final class Sort {
     }
     txn.requireResident(target);
     return Reply.integer(Sorting.store(sorting.run(key, txn, true), target, txn));
+  }
+
+  private static @Nullable ChunkedCommand chunked(Call call) {
+    return call.has(STORE)
+        ? new ChunkedCommand.Computation(
+            call.get(KEY),
+            new ChunkedCommand.Store(call, STORE, KeyEvent.SORTSTORE),
+            txn -> Sorting.toList(sorting(call).run(call.get(KEY), txn, true), txn))
+        : null;
   }
 
   private static void lock(KeyspaceTxn txn, Bytes key, @Nullable Bytes target, boolean all) {

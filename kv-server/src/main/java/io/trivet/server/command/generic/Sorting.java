@@ -81,15 +81,20 @@ record Sorting(
       txn.raise(KeyEvent.DEL, target);
       return 0;
     }
+    txn.putCollection(target, toList(result, txn), KeyspaceTxn.NEVER);
+    txn.raise(KeyEvent.SORTSTORE, target);
+    return result.size();
+  }
+
+  /// The list that stores a result.
+  static ListValue toList(List<@Nullable Bytes> result, KeyspaceTxn txn) {
     ListValue list = ListValue.create();
     for (Bytes element : result) {
       Bytes stored = element == null ? Bytes.EMPTY : element;
       LongWords.requireElement(stored.length()); // GET makes an element of a string
       list.pushLast(stored, txn.keyspace().limits());
     }
-    txn.putCollection(target, list, KeyspaceTxn.NEVER);
-    txn.raise(KeyEvent.SORTSTORE, target);
-    return result.size();
+    return list;
   }
 
   /// So many of the first elements by their own weights. It holds only twice as many at a time, so

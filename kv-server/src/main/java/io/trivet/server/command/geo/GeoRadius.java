@@ -11,6 +11,7 @@ import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Argument;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
@@ -18,6 +19,7 @@ import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
+import java.util.function.Function;
 
 /// GEORADIUS, GEORADIUSBYMEMBER and their forms that store nothing: the older searches in a circle.
 final class GeoRadius {
@@ -41,7 +43,7 @@ final class GeoRadius {
   static final CommandSpec GEORADIUS =
       storing("GEORADIUS", BY_POSITION)
           .summary("Replies with the places around a position, or stores them.")
-          .handler((Call call, KeyspaceTxn txn) -> showOrStore(byPosition(call), call, txn));
+          .handler(storingHandler(GeoRadius::byPosition));
 
   static final CommandSpec GEORADIUS_RO =
       showing("GEORADIUS_RO", BY_POSITION)
@@ -51,7 +53,7 @@ final class GeoRadius {
   static final CommandSpec GEORADIUSBYMEMBER =
       storing("GEORADIUSBYMEMBER", BY_MEMBER)
           .summary("Replies with the places around a member, or stores them.")
-          .handler((Call call, KeyspaceTxn txn) -> showOrStore(byMember(call), call, txn));
+          .handler(storingHandler(GeoRadius::byMember));
 
   static final CommandSpec GEORADIUSBYMEMBER_RO =
       showing("GEORADIUSBYMEMBER_RO", BY_MEMBER)
@@ -89,10 +91,24 @@ final class GeoRadius {
     return SearchWords.aroundMember(call, call.get(SearchWords.MEMBER), SearchWords.circle(call));
   }
 
+  private static ChunkedHandler storingHandler(Function<Call, SearchWords> search) {
+    return new ChunkedHandler(
+        (call, txn) -> showOrStore(search.apply(call), call, txn),
+        call -> {
+          KeyArg target = isByDistance(call) ? STOREDIST : STORE;
+          return call.has(target)
+              ? search.apply(call).chunked(target, isByDistance(call), KeyEvent.GEORADIUSSTORE)
+              : null;
+        });
+  }
+
   /// Of STORE and STOREDIST the later one counts.
+  private static boolean isByDistance(Call call) {
+    return call.has(STOREDIST) && (!call.has(STORE) || call.word(STOREDIST) > call.word(STORE));
+  }
+
   private static Reply showOrStore(SearchWords search, Call call, KeyspaceTxn txn) {
-    boolean byDistance =
-        call.has(STOREDIST) && (!call.has(STORE) || call.word(STOREDIST) > call.word(STORE));
+    boolean byDistance = isByDistance(call);
     Bytes target = call.find(byDistance ? STOREDIST : STORE);
     return target == null
         ? search.show(txn)

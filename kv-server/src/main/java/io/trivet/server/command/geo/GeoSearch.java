@@ -18,6 +18,7 @@ import io.trivet.server.command.Alternatives;
 import io.trivet.server.command.Block;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
@@ -73,7 +74,11 @@ final class GeoSearch {
           .arguments(
               SearchWords.arguments(List.of(TARGET, SearchWords.SOURCE, FROM, BY), STOREDIST))
           .acrossShards(BORROW)
-          .handler(GeoSearch::store);
+          .handler(
+              new ChunkedHandler(
+                  GeoSearch::store,
+                  call ->
+                      search(call).chunked(TARGET, call.has(STOREDIST), KeyEvent.GEOSEARCHSTORE)));
 
   private GeoSearch() {}
 

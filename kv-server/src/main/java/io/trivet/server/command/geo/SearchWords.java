@@ -16,6 +16,7 @@ import io.trivet.server.command.ArgumentType;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.Choice;
+import io.trivet.server.command.ChunkedCommand;
 import io.trivet.server.command.Float64Arg;
 import io.trivet.server.command.GrowingResult;
 import io.trivet.server.command.Int64Arg;
@@ -109,6 +110,21 @@ final class SearchWords {
   ///
   /// @param byDistance whether their scores are their distances instead of their positions
   Reply store(KeyspaceTxn txn, Bytes target, boolean byDistance, KeyEvent event) {
+    ZSetValue result = result(txn, byDistance, event);
+    txn.putCollection(target, result, KeyspaceTxn.NEVER);
+    txn.raise(event, target);
+    return Reply.integer(result.size());
+  }
+
+  /// [#store] in chunks.
+  ChunkedCommand chunked(KeyArg target, boolean byDistance, KeyEvent event) {
+    return new ChunkedCommand.Computation(
+        call.get(SOURCE),
+        new ChunkedCommand.Store(call, target, event),
+        txn -> result(txn, byDistance, event));
+  }
+
+  private ZSetValue result(KeyspaceTxn txn, boolean byDistance, KeyEvent event) {
     if (wantsDetails()) {
       String what =
           event == KeyEvent.GEOSEARCHSTORE ? "GEOSEARCHSTORE" : "STORE option in GEORADIUS";
@@ -121,9 +137,7 @@ final class SearchWords {
       result.put(place.member(), score, txn.keyspace().limits());
       GrowingResult.requireRoom(result, txn);
     }
-    txn.putCollection(target, result, KeyspaceTxn.NEVER);
-    txn.raise(event, target);
-    return Reply.integer(places.size());
+    return result;
   }
 
   /// Redis reports ANY without COUNT after every other error in the arguments.

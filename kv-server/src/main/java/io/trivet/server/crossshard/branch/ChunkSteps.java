@@ -21,8 +21,16 @@ import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.txn.ChunkReader;
+import io.trivet.storage.txn.ColdPages;
+import io.trivet.storage.txn.KeyExport;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.txn.WrongTypeException;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ChunkAppender;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.PagedForm;
+import io.trivet.storage.value.StreamCursor;
 import io.trivet.storage.value.ValueChunk;
 import io.trivet.storage.value.ValueType;
 import io.trivet.storage.value.ZSetValue;
@@ -41,7 +49,11 @@ final class ChunkSteps implements AutoCloseable {
   private final KeyspaceBranches branches;
   private final Draft draft;
   private final ChunkPrefetch prefetch = new ChunkPrefetch();
+  private final StreamCursor streamCursor = new StreamCursor();
   private @Nullable ChunkedResult result;
+
+  /// The result of a computation, which reads get in place of its source.
+  private @Nullable CollectionValue computed;
 
   ChunkSteps(KeyspaceBranches branches, Draft draft) {
     this.branches = branches;
@@ -66,7 +78,9 @@ final class ChunkSteps implements AutoCloseable {
 
   /// About the heap that it keeps until the next step.
   long heapBytes() {
-    return prefetch.heapBytes() + (result == null ? 0 : result.heapBytes());
+    return prefetch.heapBytes()
+        + (computed == null ? 0 : computed.heapBytes())
+        + (result == null ? 0 : result.heapBytes());
   }
 
   /// Executes an operation in a transaction that holds no slot yet.
@@ -76,7 +90,7 @@ final class ChunkSteps implements AutoCloseable {
           draft.step(txn, holder, commands.scope(List.of(run)), () -> describe(txn, run));
       case ChunkOperation.Read wanted -> {
         DatabaseKey key = commands.requireHeld(new DatabaseKey(wanted.database(), wanted.key()));
-        Item ready = prefetch.take(wanted);
+        Item ready = computed != null ? readComputed(computed, wanted) : prefetch.take(wanted);
         yield ready != null
             ? ready
             : read(
@@ -119,13 +133,48 @@ final class ChunkSteps implements AutoCloseable {
   /// itself.
   private Item describe(OwnedTxn txn, Operation.Run run) {
     prefetch.clear();
+    computed = null;
     ChunkedCommand command = commandOf(run);
     List<Bytes> keys = command.sources().stream().filter(this::owns).toList();
     txn.useDatabase(run.database());
-    txn.requireResident(keys); // a hash may lose its last field here
+    if (command instanceof ChunkedCommand.Computation computation && !keys.isEmpty()) {
+      return Item.of(Reply.array(compute(txn, computation).encode()));
+    }
+    ColdPages.gather(
+        keys.size(),
+        i -> KeyExport.contentBytes(txn, keys.get(i))); // a hash may lose its last field here
     txn.raiseMisses(command instanceof ChunkedCommand.Combination);
     return Item.of(
         Reply.array(keys.stream().map(key -> describe(txn, command, key).encode()).toList()));
+  }
+
+  /// The handler runs after all for an error or a small result.
+  private SourceInfo compute(OwnedTxn txn, ChunkedCommand.Computation command) {
+    txn.raiseMisses(false);
+    CollectionValue value;
+    try {
+      value = command.result().apply(txn);
+    } catch (CommandError | WrongTypeException _) {
+      return SourceInfo.unread(null);
+    }
+    PagedForm form = value.paged();
+    if (form == null) {
+      return SourceInfo.unread(value.type());
+    }
+    computed = value;
+    return new SourceInfo(
+        value.type(), value.contentBytes(), 0, ChunkAppender.cellCount(form), KeyspaceTxn.NEVER);
+  }
+
+  private Item readComputed(CollectionValue value, ChunkOperation.Read wanted) {
+    PagedForm form = Objects.requireNonNull(value.paged());
+    ValueChunk chunk =
+        ChunkReader.read(
+            value.type(), form.pages(), wanted.from(), wanted.to(), wanted.chunkBytes());
+    if (chunk.end() == ChunkAppender.cellCount(form)) {
+      computed = null;
+    }
+    return ChunkPrefetch.item(chunk);
   }
 
   private static SourceInfo describe(OwnedTxn txn, ChunkedCommand command, Bytes key) {
@@ -165,7 +214,7 @@ final class ChunkSteps implements AutoCloseable {
         Claims.of(key, LockMode.SHARED),
         () -> {
           txn.useDatabase(key.database());
-          return read.apply(new ChunkReader(txn, key.key()));
+          return read.apply(new ChunkReader(txn, key.key(), streamCursor));
         });
   }
 

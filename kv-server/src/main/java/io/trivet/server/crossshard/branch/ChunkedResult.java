@@ -86,7 +86,12 @@ final class ChunkedResult implements AutoCloseable {
 
   /// See [ChunkOperation.Write].
   void write(OwnedTxn txn, int source, ValueChunk chunk) throws IOException {
-    if (join == null) {
+    if (command instanceof ChunkedCommand.Computation) {
+      if (unstaged == null) {
+        accept(txn, chunk);
+      }
+      stageAccepted(txn);
+    } else if (join == null) {
       stage(txn, chunk);
     } else {
       join.add(source, chunk);
@@ -127,11 +132,18 @@ final class ChunkedResult implements AutoCloseable {
 
   private void mergeAndStage(OwnedTxn txn, MergeJoin merging) throws IOException {
     if (unstaged == null) {
-      ValueChunk chunk = next(merging);
-      if (!chunk.cells().isEmpty()) {
-        unstaged = stagedName == null ? hold(chunk, txn.keyspace().limits()) : chunk;
-      }
+      accept(txn, next(merging));
     }
+    stageAccepted(txn);
+  }
+
+  private void accept(OwnedTxn txn, ValueChunk chunk) {
+    if (!chunk.cells().isEmpty()) {
+      unstaged = stagedName == null ? hold(chunk, txn.keyspace().limits()) : chunk;
+    }
+  }
+
+  private void stageAccepted(OwnedTxn txn) {
     if (unstaged != null) {
       stage(txn, unstaged);
       unstaged = null;

@@ -42,6 +42,7 @@ import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Checks and runs a step's commands. They need no session: home has checked the ACL, and records
@@ -200,20 +201,31 @@ final class StepCommands {
   private Reply execute(OwnedTxn txn, Scratch scratch, Call call) {
     txn.useDatabase(call.databaseIndex());
     KeyLocks keys = scratch.keys(call, txn);
-    if (call.spec().handler() instanceof ChunkedHandler) {
+    ChunkedCommand command = ChunkedHandler.describe(call);
+    if (command != null) {
+      requireWithin(limits -> limits.areExceededByColdSources(command, txn, branches.server));
       keys.requireResident(txn);
-      requireSmallResult(txn, call);
+      requireWithin(limits -> limits.areExceededBy(command, txn));
     }
-    return CommandExecutor.executeInStep(
-        txn, caller, call, new LibraryScope(branches.server, txn), keys);
+    Reply reply =
+        CommandExecutor.executeInStep(
+            txn, caller, call, new LibraryScope(branches.server, txn), keys);
+    if (command instanceof ChunkedCommand.Computation computed && !preventsEviction()) {
+      requireWithin(limits -> limits.areExceededByResult(computed, txn));
+    }
+    return reply;
   }
 
-  /// Refuses the step before a large result is built. Home then runs the command in chunks.
-  private void requireSmallResult(OwnedTxn txn, Call call) {
+  /// A full cache can stage nothing then.
+  private boolean preventsEviction() {
+    return ChunkLimits.isCache(branches.server) && holder.holds(Claims.ofShard(LockMode.SHARED));
+  }
+
+  /// Refuses a step with large values. Home then runs the command in chunks.
+  private void requireWithin(Predicate<ChunkLimits> areExceeded) {
     ChunkLimits limits = ChunkLimits.of(branches.server);
-    ChunkedCommand command = ChunkedHandler.describe(call);
     long maxBytes = BranchMemory.maxDraftBytes(branches.budget) / 2;
-    if (limits != null && command != null && limits.within(maxBytes).areExceededBy(command, txn)) {
+    if (limits != null && areExceeded.test(limits.within(maxBytes))) {
       throw new FrameTooLargeException(maxBytes + 1, (int) maxBytes);
     }
   }

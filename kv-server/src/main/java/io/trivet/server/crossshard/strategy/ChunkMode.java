@@ -14,7 +14,7 @@ final class ChunkMode {
 
   /// Whether a call that is being planned is to run in chunks.
   boolean appliesTo(Call call) {
-    boolean isSupported = call.spec().handler() instanceof ChunkedHandler;
+    boolean isSupported = ChunkedHandler.isDeclaredBy(call.spec());
     wouldApply |= isSupported;
     return isSupported && isOn;
   }

@@ -4,9 +4,12 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.ChunkLimits;
 import io.trivet.server.command.ChunkedCommand;
 import io.trivet.server.command.ChunkedCommand.Combination;
+import io.trivet.server.command.ChunkedCommand.Computation;
 import io.trivet.server.command.ChunkedCommand.Store;
 import io.trivet.server.command.ChunkedCommand.Transfer;
 import io.trivet.server.command.ChunkedHandler;
+import io.trivet.server.command.LongWords;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.crossshard.protocol.Claim;
 import io.trivet.server.crossshard.step.ChunkOperation;
 import io.trivet.server.crossshard.step.Operation;
@@ -16,7 +19,9 @@ import io.trivet.server.reply.Reply;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ChunkCell;
 import io.trivet.storage.value.ValueChunk;
+import io.trivet.storage.value.ValueType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -78,6 +83,9 @@ final class Chunking {
     if (limits == null || command == null || movedBytes <= limits.sentWholeBytes()) {
       return null;
     }
+    if (hasPatterns(call) && planner.ranges().shards().size() > 1) {
+      return null; // home computes the result, and then calls storeList
+    }
     if (command.output() instanceof Store(DatabaseKey target, _)) {
       if (target.database() < 0 || target.database() >= planner.home().databases()) {
         return new Plan.Done(Reply.error(ErrorText.DB_INDEX));
@@ -88,10 +96,52 @@ final class Chunking {
     return new Chunking(planner, call, command, limits.chunkBytes()).describe();
   }
 
+  private static boolean hasPatterns(Call call) {
+    return call.spec().strategy() instanceof ShardStrategy.BorrowByPatterns strategy
+        && strategy.hasPatterns().test(call);
+  }
+
+  /// Stores the result of a SORT that home has computed; null if the call cannot run in chunks.
+  static @Nullable Plan storeList(Planner planner, Call call, List<Bytes> elements) {
+    ChunkLimits limits = planner.home().chunkLimits().get();
+    if (limits == null || !(ChunkedHandler.describe(call) instanceof Computation command)) {
+      return null;
+    }
+    elements.forEach(element -> LongWords.requireElement(element.length()));
+    Chunking chunking = new Chunking(planner, call, command, limits.chunkBytes());
+    List<Claim> claims =
+        List.of(
+            new Claim.Shard(false),
+            new Claim.Key(call.databaseIndex(), command.output().target().key(), true));
+    ChunkOperation begin = new ChunkOperation.Begin(chunking.run, chunking.chunkBytes);
+    return new Plan.Round(
+        List.of(new Plan.Part(chunking.builder, claims, step -> step.chunked(begin))),
+        false,
+        _ -> chunking.writeList(elements, 0));
+  }
+
+  private Plan writeList(List<Bytes> elements, int from) {
+    if (from == elements.size()) {
+      return finish(Reply.integer(from), KeyspaceTxn.NEVER);
+    }
+    List<ChunkCell> cells = new ArrayList<>();
+    for (long bytes = 0; bytes < chunkBytes && from + cells.size() < elements.size(); ) {
+      cells.add(ChunkCell.ofListElement(elements.get(from + cells.size())));
+      bytes += cells.getLast().heapBytes();
+    }
+    Bytes chunk = new ValueChunk(ValueType.LIST, 0, 0, from, cells).encode();
+    return chunkRound(
+        List.of(part(builder, new ChunkOperation.Write(0, chunk))),
+        _ -> writeList(elements, from + cells.size()));
+  }
+
   private Plan describe() {
     Map<Integer, List<Claim>> claims = new TreeMap<>();
     for (UsedKey key : planner.keys(call)) {
       claims.computeIfAbsent(planner.shardOf(key), _ -> new ArrayList<>()).add(key.claim());
+    }
+    if (hasPatterns(call)) {
+      claims.values().forEach(own -> own.add(new Claim.Shard(false)));
     }
     List<Plan.Part> parts = new ArrayList<>();
     claims.forEach((shard, own) ->
@@ -107,7 +157,9 @@ final class Chunking {
         results -> {
           collectSources(List.copyOf(claims.keySet()), results);
           return switch (command) {
-            case Transfer transfer -> begin(transfer, results.getLast().keyInfo().exists());
+            case Transfer transfer ->
+                beginCopy(transfer.replaces() || !results.getLast().keyInfo().exists());
+            case Computation _ -> beginCopy(true);
             case Combination combination -> begin(combination);
           };
         });
@@ -122,11 +174,11 @@ final class Chunking {
     }
   }
 
-  private Plan begin(Transfer transfer, boolean targetExists) {
+  private Plan beginCopy(boolean mayStore) {
     if (sources.getFirst().bytes() <= chunkBytes) {
       return planner.planWhole(call);
     }
-    if (targetExists && !transfer.replaces()) {
+    if (!mayStore) {
       return new Plan.Done(Reply.integer(0));
     }
     unread.add(0);
@@ -169,6 +221,7 @@ final class Chunking {
         _ ->
             switch (command) {
               case Transfer transfer -> finish(transfer.reply(), sources.getFirst().expiresAtMs());
+              case Computation _ -> finish(Reply.integer(computedSize()), KeyspaceTxn.NEVER);
               case Combination _ ->
                   merge(
                       command.output() instanceof ChunkedCommand.Members members
@@ -238,6 +291,12 @@ final class Chunking {
             .mapToObj(shard -> part(shard, new ChunkOperation.Finish(run, expiresAtMs)))
             .toList();
     return new Plan.Round(parts, true, _ -> new Plan.Done(reply));
+  }
+
+  /// A sorted set has two cells for each member.
+  private long computedSize() {
+    SourceInfo result = sources.getFirst();
+    return result.type() == ValueType.ZSET ? result.count() / 2 : result.count();
   }
 
   private int shardOf(int source) {

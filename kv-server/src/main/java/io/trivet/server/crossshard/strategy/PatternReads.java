@@ -62,9 +62,14 @@ final class PatternReads {
         results -> Plan.ofParts(results, true, _ -> Reply.integer(0)));
   }
 
+  private Plan store(Bytes target, List<Bytes> elements) {
+    Plan chunked = planner.prefersChunks(call) ? Chunking.storeList(planner, call, elements) : null;
+    return chunked != null ? chunked : storeWhole(target, elements);
+  }
+
   /// Pushing to the target would raise the wrong events. So another shard builds the list, exports
   /// it and rolls it back, and the target's shard stores that copy with a SORT that does not sort.
-  private Plan store(Bytes target, List<Bytes> elements) {
+  private Plan storeWhole(Bytes target, List<Bytes> elements) {
     int owner = planner.ranges().shardOf(target);
     int other =
         planner.ranges().shards().stream()

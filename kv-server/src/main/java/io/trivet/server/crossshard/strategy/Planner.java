@@ -81,8 +81,13 @@ final class Planner {
   }
 
   Plan plan(Call call) {
-    Plan chunked = chunkMode.appliesTo(call) ? Chunking.plan(this, call, Long.MAX_VALUE) : null;
+    Plan chunked = prefersChunks(call) ? Chunking.plan(this, call, Long.MAX_VALUE) : null;
     return chunked != null ? chunked : planWhole(call);
+  }
+
+  /// See [ChunkMode#appliesTo].
+  boolean prefersChunks(Call call) {
+    return chunkMode.appliesTo(call);
   }
 
   /// The plan of a call whose values are not known to be large.

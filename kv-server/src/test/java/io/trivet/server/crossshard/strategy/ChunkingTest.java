@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commands whose values travel in chunks of a few elements (ADR 0115).
@@ -87,6 +88,69 @@ final class ChunkingTest {
       }
       servers.pass(600);
       servers.exec(1, words(Stream.of("HLEN {c}hash")));
+    }
+  }
+
+  private static List<String> stream() {
+    return Stream.concat(
+            IntStream.range(1, 30).mapToObj("XADD {a}s %1$d f %1$d"::formatted),
+            Stream.of(
+                "XADD {a}s IDMP producer one * f v",
+                "XGROUP CREATE {a}s g 0",
+                "XGROUP CREATE {a}s idle $",
+                "XREADGROUP GROUP g c COUNT 9 STREAMS {a}s >",
+                "XREADGROUP GROUP g d COUNT 9 STREAMS {a}s >",
+                "XNACK {a}s g FAIL IDS 1 3",
+                "XDEL {a}s 1 7",
+                "EXPIRE {a}s 1000"))
+        .toList();
+  }
+
+  @Test
+  void streamsAndComputedResultsAreThoseOfOneServer() {
+    String commands =
+        """
+        COPY {a}s {b}s; XDEL {b}s 4; XADD {b}s IDMP producer one * f v; RENAME {b}s {c}s; XINFO STREAM {c}s FULL
+        RENAMENX {a}s {c}s; RENAME {a}s {c}s; XREADGROUP GROUP g c STREAMS {c}s 0; MOVE {c}s 1
+        SORT {a}list ALPHA DESC STORE {b}out; SORT {a}list STORE {b}out; SORT {a}hash STORE {b}out
+        SORT {a}set ALPHA STORE {a}set; SORT {a}list ALPHA LIMIT 0 1 STORE {c}out; SORT none STORE {b}out
+        SORT {a}list BY nosort GET # GET {a}hash*->f1 STORE {b}out; SORT {c}few ALPHA GET w* STORE {c}out
+        GEOSEARCHSTORE {b}out {a}geo FROMLONLAT 1 1 BYRADIUS 900 km; GEOSEARCHSTORE {b}out {a}geo FROMMEMBER no BYRADIUS 1 m
+        GEORADIUS {a}geo 1 1 900 km STORE {b}out STOREDIST {c}out; GEORADIUSBYMEMBER {a}geo p1 1 m STORE {b}out
+        """;
+    try (ComparedServers servers = new ComparedServers(2)) {
+      servers.useChunks(CHUNK_BYTES);
+      servers.exec(1, words(Stream.concat(data().stream(), stream().stream())));
+      servers.exec(1, words(Stream.of("GEOADD {a}geo" + repeat(0, 40, " 1.%1$02d 1 p%1$d"))));
+      for (String line : commands.lines().toList()) {
+        servers.exec(1 + line.length() % 3, words(Stream.of(line.split("; "))));
+        servers.compareData();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RENAME {a}s {b}out, XLEN",
+    "COPY {a}s {b}out, XLEN",
+    "SORT {a}geo ALPHA STORE {b}out, LLEN",
+    "SORT {a}geo BY nosort GET # STORE {b}out, LLEN",
+    "SORT {a}geo BY w* STORE {b}out, LLEN",
+    "GEOSEARCHSTORE {b}out {a}geo FROMLONLAT 1 1 BYRADIUS 1 km, ZCARD",
+    "GEORADIUS {a}geo 1 1 1 km STOREDIST {b}out, ZCARD"
+  })
+  void aValueMayExceedTheLargestDraft(String command, String length) {
+    try (ThreeShards cluster = new ThreeShards()) {
+      cluster.useChunks(20_000);
+      for (int i = 1; i <= 200; i++) {
+        cluster.local("XADD {a}s %1$d f %1$01000d".formatted(i));
+        cluster.local("GEOADD {a}geo 1 1 %01000d".formatted(i));
+      }
+      cluster.shard(1).results = new RequestMemory(1 << 20);
+      cluster.failOver(1);
+
+      assertThat(cluster.run(2, command).text()).isIn("+OK", ":1", ":200");
+      assertThat(cluster.local(length + " {b}out")).isEqualTo(":200");
     }
   }
 
