@@ -29,7 +29,7 @@ final class PeerFormatsTest {
           Map.entry("server.replication.LinkMessage", 21),
           Map.entry("server.replication.LinkRefusal", 7),
           Map.entry("server.cluster.leader.ControlMessage", 4),
-          Map.entry("server.cluster.TalkMessage", 11));
+          Map.entry("server.cluster.TalkMessage", 12));
 
   @Test
   void whatAnOlderNodeCannotReadComesWithANewPeerVersion() throws ClassNotFoundException {

@@ -51,6 +51,9 @@ public record AgentTimes(
 
   private static final int BUSY_MS = 10_000;
 
+  /// The shortest timeout for a member whose node warns of pauses.
+  static final int PAUSE_MS = 6_000;
+
   /// For which one command may keep an event loop: so long the primary keeps its lease, and a
   /// standby waits for one whose node is there, and which has not said that it is ill.
   public int busyMs() {

@@ -304,10 +304,14 @@ final class Candidacy {
     return false;
   }
 
+  private int patienceMs() {
+    return world.allowingPauses(promises.known().primary(), usualPatienceMs());
+  }
+
   /// A primary that has not greeted this node yet may still be on its way to it; one whose machine
   /// refuses connections, or that has spoken before, is waited for less; but longer if its node is
   /// there all the same.
-  private int patienceMs() {
+  private int usualPatienceMs() {
     AgentTimes times = world.times();
     if (!hasHeard) {
       return isLost ? times.promiseMs() : times.greetMs();

@@ -19,7 +19,6 @@ import io.trivet.raft.group.JoinRule.TakeImage;
 import io.trivet.raft.group.Lineage;
 import io.trivet.raft.group.RebuildRule;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +68,7 @@ public final class GroupAgent {
       AgentListener listener,
       AgentScheduler scheduler,
       RandomGenerator random,
-      Predicate<NodeId> isThere) {
+      Liveness isThere) {
     world = new Surroundings(settings, self, quorum, replica, listener, scheduler, random, isThere);
     promises = new Promises(replica.fence());
     CandidacyHost host = new CandidacyHost();

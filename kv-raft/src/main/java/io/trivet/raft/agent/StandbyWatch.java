@@ -59,7 +59,8 @@ final class StandbyWatch {
     AgentTimes times = world.times();
     int silentMs = world.patienceMs(member.node());
     boolean isSilent = silence.lookNs(nowNs) >= AgentTimes.ns(silentMs);
-    boolean isStalled = stall.lookNs(nowNs) >= AgentTimes.ns(times.stallMs());
+    boolean isStalled =
+        stall.lookNs(nowNs) >= AgentTimes.ns(world.allowingPauses(member.node(), times.stallMs()));
     return isSilent || isStalled || isDismissed;
   }
 }

@@ -3,8 +3,8 @@ package io.trivet.raft.agent;
 import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// What an agent is given.
 ///
@@ -18,7 +18,7 @@ record Surroundings(
     AgentListener listener,
     AgentScheduler scheduler,
     RandomGenerator random,
-    Predicate<NodeId> isThere) {
+    Liveness isThere) {
 
   AgentTimes times() {
     return settings.times();
@@ -28,6 +28,16 @@ record Surroundings(
   /// do without it takes longer than to wait.
   int patienceMs(NodeId standby) {
     int usualMs = times().ackTimeoutMs();
-    return isThere.test(standby) ? Math.max(usualMs, times().stallMs()) : usualMs;
+    return isThere.test(standby)
+        ? allowingPauses(standby, Math.max(usualMs, times().stallMs()))
+        : usualMs;
+  }
+
+  /// A timeout for another member, extended while its node warns of pauses. Its connections and its
+  /// lease may then time out although nothing has failed.
+  int allowingPauses(@Nullable NodeId node, int usualMs) {
+    return node != null && isThere.mayPause(node)
+        ? Math.max(usualMs, AgentTimes.PAUSE_MS)
+        : usualMs;
   }
 }

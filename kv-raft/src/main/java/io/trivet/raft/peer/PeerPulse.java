@@ -3,6 +3,7 @@ package io.trivet.raft.peer;
 import io.trivet.raft.NodeAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -17,6 +18,7 @@ public final class PeerPulse {
   private final Map<NodeAddress, State> states = new ConcurrentHashMap<>();
   private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
   private volatile boolean isKept;
+  private volatile Set<NodeAddress> warning = Set.of();
   private volatile Function<NodeAddress, Contact> contacts = _ -> Contact.MUTUAL;
 
   /// Somebody listens from now on.
@@ -39,6 +41,16 @@ public final class PeerPulse {
     if (states.put(node, state) != state) {
       watchers.forEach(Runnable::run);
     }
+  }
+
+  /// Whether the node beats, and has warned of long pauses.
+  public boolean mayPause(NodeAddress node) {
+    return warning.contains(node) && of(node) == State.BEATS;
+  }
+
+  /// Exactly these nodes warn of pauses from now on.
+  public void warning(Set<NodeAddress> nodes) {
+    warning = Set.copyOf(nodes);
   }
 
   /// Over whose connections this one and the node with this peer port speak.

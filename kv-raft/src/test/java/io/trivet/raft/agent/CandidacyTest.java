@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// When a standby stops waiting for its primary.
 final class CandidacyTest {
@@ -34,6 +36,7 @@ final class CandidacyTest {
   private boolean isThere;
   private boolean isLost;
   private boolean isIll;
+  private boolean hasWarned;
   private boolean failsOver = true;
   private final Candidacy candidacy =
       new Candidacy(
@@ -50,7 +53,17 @@ final class CandidacyTest {
               new BareListener(),
               clock,
               new Random(1),
-              node -> isThere && node.equals(A)),
+              new Liveness() {
+                @Override
+                public boolean test(NodeId node) {
+                  return isThere && node.equals(A);
+                }
+
+                @Override
+                public boolean mayPause(NodeId node) {
+                  return test(node) && hasWarned;
+                }
+              }),
           promises,
           host);
 
@@ -72,6 +85,16 @@ final class CandidacyTest {
     isThere = true;
     isIll = true;
     assertThat(waitsMs()).isEqualTo(AgentTimes.DEFAULT.stallMs());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void primaryThatHasWarnedOfPausesGetsTimeToReconnectOrRenewItsLease(boolean isReset) {
+    isThere = true;
+    hasWarned = true;
+    isLost = isReset;
+    isIll = !isReset;
+    assertThat(waitsMs()).isEqualTo(AgentTimes.PAUSE_MS);
   }
 
   /// Whatever its node does: nobody listens there.

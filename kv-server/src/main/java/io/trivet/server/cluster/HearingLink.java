@@ -75,6 +75,8 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
         compareMaps(speaker, state.mapVersion());
       }
       case TalkMessage.Beat beat when speaker != null -> talk.beaten(speaker, beat);
+      case TalkMessage.PauseWarning(boolean isActive) when speaker != null ->
+          talk.warned(speaker, isActive);
       case TalkMessage.Versions(PeerVersions told) when speaker != null -> settle(told);
       case TalkMessage.Newest(String text) when speaker != null -> take(text);
       case TalkMessage.Proposal(String text) when speaker != null -> propose(text);

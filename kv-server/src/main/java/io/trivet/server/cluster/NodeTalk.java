@@ -81,6 +81,8 @@ public final class NodeTalk implements AutoCloseable {
   private @Nullable ClusterMap followed;
   private Set<NodeId> partners = Set.of();
   private volatile BiConsumer<NodeId, String> controlPlane = (_, _) -> {};
+  private volatile BooleanSupplier mayPause = () -> false;
+  private boolean isWarning;
 
   /// The newest version of the map that was asked for, and when.
   private long askedVersion;
@@ -119,7 +121,7 @@ public final class NodeTalk implements AutoCloseable {
     this.served = served;
     this.offered = offered;
     this.clock = clock;
-    this.beats = new NodeBeats(pulse);
+    this.beats = new NodeBeats(pulse, this::isReachable);
     this.ports = ports;
     this.addresses = addresses;
     this.isWell = isWell;
@@ -177,6 +179,16 @@ public final class NodeTalk implements AutoCloseable {
           });
     }
     return quorum != null;
+  }
+
+  /// Warns the other nodes of long pauses while `isLikely` holds, which is asked at each beat.
+  public void warnOfPauses(BooleanSupplier isLikely) {
+    mayPause = isLikely;
+  }
+
+  /// Whether this or another node warns of pauses, and none has just failed.
+  public boolean expectsPauses() {
+    return beats.expectsPauses();
   }
 
   /// Passes the control messages of other nodes to a listener, which must not block.
@@ -337,6 +349,19 @@ public final class NodeTalk implements AutoCloseable {
     }
   }
 
+  /// A node has renewed or withdrawn its warning of pauses.
+  void warned(NodeId node, boolean isActive) {
+    SpeakingLink there = spoken.get(node);
+    if (there != null) {
+      beats.warned(there.node().peer(), isActive);
+    }
+  }
+
+  private boolean isReachable(NodeAddress peer) {
+    return spoken.values().stream()
+        .anyMatch(link -> link.node().peer().equals(peer) && link.isAcknowledged());
+  }
+
   /// A node has beaten.
   void beaten(NodeId node, TalkMessage.Beat beat) {
     beat.reports().forEach(report -> table.reported(report.node(), report.tenure()));
@@ -435,8 +460,10 @@ public final class NodeTalk implements AutoCloseable {
   }
 
   private void beat() {
-    beats.beat();
-    if (isWell.getAsBoolean()) {
+    boolean isHealthy = isWell.getAsBoolean();
+    warn(mayPause.getAsBoolean() && isHealthy); // a hung disk gets no extra time
+    beats.beat(isWarning);
+    if (isHealthy) {
       boolean hasReports = beatCount++ % BEATS_PER_REPORT == 0 && !isSparse();
       ByteBuf beat = hasReports ? TalkDecoder.encode(reports(_ -> true)) : BEAT;
       spoken.forEach((node, link) -> {
@@ -445,6 +472,16 @@ public final class NodeTalk implements AutoCloseable {
         }
       });
       beat.release();
+    }
+  }
+
+  private void warn(boolean isActive) {
+    ClusterMap map = isActive || isWarning ? table.facts().map() : null;
+    isWarning = isActive;
+    if (map != null && map.peerVersion() >= PeerVersions.WITH_LARGE_REQUESTS) {
+      ByteBuf warning = TalkDecoder.encode(new TalkMessage.PauseWarning(isActive));
+      spoken.values().forEach(link -> link.beat(warning));
+      warning.release();
     }
   }
 

@@ -2,8 +2,11 @@ package io.trivet.server.cluster;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollTcpInfo;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MalformedMapException;
@@ -23,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the event loop of the peer port; [#facts] and [#close] are for any.
 final class SpeakingLink {
   private static final int CONNECT_MS = 1_000;
+
+  /// Covers the time between two beats, and a delayed TCP acknowledgement.
+  private static final int ACK_MS = 3 * NodeBeats.BEAT_MS;
+
   private static final long SILENT_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final NodeTalk talk;
@@ -80,6 +87,20 @@ final class SpeakingLink {
   /// Whether this node reaches the other one.
   boolean isUp() {
     return link.channel() != null;
+  }
+
+  /// Whether the other machine acknowledges what is sent, as its kernel does for a paused process.
+  /// Only epoll tells; with other sockets an open connection counts.
+  boolean isAcknowledged() {
+    if (!(link.channel() instanceof EpollSocketChannel socket)) {
+      return isUp();
+    }
+    try {
+      EpollTcpInfo info = socket.tcpInfo();
+      return (info.unacked() == 0 && info.probes() == 0) || info.lastAckRecv() < ACK_MS;
+    } catch (ChannelException _) {
+      return false; // closed meanwhile
+    }
   }
 
   /// The connection; null if there is none.

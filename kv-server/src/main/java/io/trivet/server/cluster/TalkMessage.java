@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// | `versions 1-2` | who connected | after that, with its own: both go on in the highest that they share |
 /// | `state VERSION SHARD:EPOCH... SHARD... ^SHARD... +SHARD... !SHARD:EPOCH... ?NODE... @HOST:PORT` | who connected | at once, at each change, and each second |
 /// | `beat NODE=SHARD:EPOCH...` | the same | every 125 ms; each second with the tenures that others tell it. From peer version 3 on only to nodes that share a quorum, and tenures only in answer to `?NODE` |
+/// | `pause 1`, `pause 0` | the same | from peer version 4 on: with each beat while it expects long pauses, and once when that ends |
 /// | `control`, a line end, a text | the same | from peer version 3 on, between the map's leader and the nodes |
 /// | `want` | the other one | after `state`, if its map is older than that VERSION |
 /// | `map`, a line end, the text of the map | who connected | after `want` |
@@ -89,6 +90,9 @@ sealed interface TalkMessage {
     }
   }
 
+  /// Whether the sender expects garbage collection pauses that delay its beats (ADR 0123).
+  record PauseWarning(boolean isActive) implements TalkMessage {}
+
   /// The sender hears from a third node that it serves.
   record Report(NodeId node, Tenure tenure) {}
 
@@ -134,6 +138,7 @@ sealed interface TalkMessage {
       case Welcome(PeerVersions versions) -> "want " + versions;
       case Versions(PeerVersions versions) -> "versions " + versions;
       case Want() -> "want";
+      case PauseWarning(boolean isActive) -> isActive ? "pause 1" : "pause 0";
       case Seek(NodeId node) -> "seek " + FORMAT + " " + node.text();
       case Withheld(String reason) -> "withheld " + reason;
       case Proposal(String text) -> "propose\n" + text;
@@ -167,6 +172,10 @@ sealed interface TalkMessage {
       }
       case "beat" -> new Beat(words.stream().skip(1).map(TalkMessage::report).toList());
       case "want" -> words.size() == 1 ? new Want() : new Welcome(versions(words.get(1)));
+      case "pause" -> {
+        require(text.equals("pause 0") || text.equals("pause 1"), text);
+        yield new PauseWarning(text.equals("pause 1"));
+      }
       case "versions" -> new Versions(versions(words.getLast()));
       case "seek" -> {
         require(words.size() == 3 && words.get(1).equals(Integer.toString(FORMAT)), text);

@@ -7,6 +7,9 @@ import java.util.Arrays;
 ///
 /// Threads: the thread that parses.
 public final class KeyPositions {
+  /// Larger arrays are not reused, because no request would account for them.
+  private static final int KEPT_KEYS = 1024;
+
   private int[] words = new int[8];
   private int[] flagBits = new int[8];
   private int count;
@@ -28,6 +31,10 @@ public final class KeyPositions {
 
   void clear() {
     count = 0;
+    if (words.length > KEPT_KEYS) {
+      words = new int[KEPT_KEYS];
+      flagBits = new int[KEPT_KEYS];
+    }
   }
 
   void add(int word, int bits) {

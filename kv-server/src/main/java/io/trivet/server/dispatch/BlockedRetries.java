@@ -133,6 +133,7 @@ final class BlockedRetries {
                   progress.policy.bytesToAwait(),
                   need.isCollection(),
                   suspend(client, waiting, progress));
+      case Abort.Contended contended -> fail(client, progress, contended.error());
       case Abort.OtherShard _ -> throw new IllegalStateException("a blocking command is no script");
       case Abort.Rejected(Reply reply) -> answer(client, progress, reply, txn.observedSequence());
       case Abort.Failed(Reply reply) -> answer(client, progress, reply, services.endOfLog());

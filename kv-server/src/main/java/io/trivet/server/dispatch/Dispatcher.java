@@ -78,6 +78,7 @@ public final class Dispatcher implements AutoCloseable {
   private final Backpressure backpressure;
   private final ColdWaits coldWaits;
   private final ReservationWaits reservationWaits;
+  private final BudgetWaits budgetWaits;
   private final RemoteCalls remoteCalls;
   private final BlockedClients blocking;
   private final KeyedExecution keyed;
@@ -102,6 +103,7 @@ public final class Dispatcher implements AutoCloseable {
         new ColdWaits(services.coldLoader(), services.memoryRoom(), residence, txn.random());
     this.backpressure = new Backpressure(services, coldWaits);
     this.reservationWaits = new ReservationWaits(txn.keyspace(), services.clock());
+    this.budgetWaits = new BudgetWaits(services.requestBudget());
     this.remoteCalls = new RemoteCalls(services);
     this.crossShard = new CrossShardCalls(services, home, refusals);
     this.blocking = new BlockedClients(services, this::retry);
@@ -113,7 +115,8 @@ public final class Dispatcher implements AutoCloseable {
     this.frames = new FrameCommits(services, runner, blocking);
     this.retries = new BlockedRetries(services, txn, time, blocking, keyed, residence);
     this.offload =
-        new WorkerExecution(services, exec, refusals, reservationWaits, crossShard, txn.random());
+        new WorkerExecution(
+            services, exec, refusals, reservationWaits, budgetWaits, crossShard, txn.random());
     this.scripting = new ScriptExecution(services, runner, exec, offload, coldWaits);
     txn.impatient();
   }
@@ -163,7 +166,9 @@ public final class Dispatcher implements AutoCloseable {
 
   /// Executes one request. Its words need to be valid only during the call.
   public RequestState dispatch(RoutedClient client, Request request) {
-    if (remoteCalls.isRunning(client) || reservationWaits.isQueued(client)) {
+    if (remoteCalls.isRunning(client)
+        || reservationWaits.isQueued(client)
+        || budgetWaits.isQueued(client)) {
       return RequestState.AGAIN;
     }
     RequestState outcome = route(client, client.session().identity().admit(request));
@@ -178,6 +183,7 @@ public final class Dispatcher implements AutoCloseable {
   private void endWaits(RoutedClient client) {
     coldWaits.end(client);
     reservationWaits.end(client);
+    budgetWaits.end(client);
     remoteCalls.end(client);
   }
 
@@ -400,6 +406,7 @@ public final class Dispatcher implements AutoCloseable {
         reservationWaits.park(client, claims);
         yield RequestState.AGAIN;
       }
+      case Abort.Contended contended -> awaitBudget(client, spec, contended);
       case Abort.SlotTaken _ -> awaitLongRun(client, spec);
       case Abort.OtherShard _ -> crossShard.start(client, null, spec, request, txn.random().seed());
       case Abort.ReadOnly _ -> {
@@ -437,6 +444,16 @@ public final class Dispatcher implements AutoCloseable {
     services
         .memoryRoom()
         .await(policy.bytesToAwait(), need.isCollection(), coldWaits.resumption(client));
+    return RequestState.AGAIN;
+  }
+
+  private RequestState awaitBudget(RoutedClient client, CommandSpec spec, Abort.Contended need) {
+    long waitedMs = budgetWaits.waitedMs(client);
+    if (!BudgetWaits.mayWait(waitedMs)) {
+      return refuse(client.session(), spec, need.error());
+    }
+    coldWaits.end(client); // nothing accounts for what it has read
+    budgetWaits.park(client, need.bytes(), waitedMs);
     return RequestState.AGAIN;
   }
 

@@ -43,6 +43,11 @@ final class KeyedExecution {
   /// What a command makes of a word of its request on the heap beside its bytes, about.
   private static final int WORD_BYTES = 48;
 
+  /// One for its lock, and one for the handler.
+  private static final int KEY_COPIES = 2;
+
+  private static final int FEW_KEYS = 1024;
+
   private final TxnRunner runner;
   private final OwnedTxn txn;
   private final BatchClock time;
@@ -199,8 +204,11 @@ final class KeyedExecution {
     if (CommandTraits.onlyReads(call.spec())) {
       txn.expectOnlyReads();
     }
-    long wordBytes = (long) WORD_BYTES * call.request().count();
-    txn.heap().hold(wordBytes + (long) KeyLocks.KEY_BYTES * positions.count());
+    long bytes = (long) WORD_BYTES * call.request().count();
+    for (int i = 0; i < positions.count(); i++) {
+      bytes += KeyLocks.KEY_BYTES + (long) KEY_COPIES * call.request().length(positions.word(i));
+    }
+    txn.heap().holdBeforeKeys(bytes, positions.count());
   }
 
   /// Locks the call's keys and returns them; null for a single key that is locked in place.
@@ -211,10 +219,12 @@ final class KeyedExecution {
       txn.lockKey(request.place(positions.word(0)), request.length(positions.word(0)));
       return null;
     }
-    locks.clear();
-    locks.add(request, positions, call.databaseIndex(), CommandTraits.needsValues(call.spec()));
-    locks.lock(txn);
-    return locks;
+    // The reused object would keep the keys on the heap after the request.
+    KeyLocks keys = positions.count() > FEW_KEYS ? new KeyLocks() : locks;
+    keys.clear();
+    keys.add(request, positions, call.databaseIndex(), CommandTraits.needsValues(call.spec()));
+    keys.lock(txn);
+    return keys;
   }
 
   /// The keys of the call that were locked.

@@ -65,7 +65,8 @@ final class WorkerExecution {
       long seed,
       Function<TxnRunner, Reply> work,
       boolean hasTurn,
-      @Nullable Reservation admission) {
+      @Nullable Reservation admission,
+      long budgetWaitMs) {
 
     boolean needsTurn(ColdReads reads) {
       return !hasTurn && reads.isLong(1);
@@ -76,6 +77,7 @@ final class WorkerExecution {
   private final QueueExecution exec;
   private final Refusals refusals;
   private final ReservationWaits reservationWaits;
+  private final BudgetWaits budgetWaits;
   private final CrossShardCalls crossShard;
   private final Draws draws;
 
@@ -85,10 +87,12 @@ final class WorkerExecution {
       QueueExecution exec,
       Refusals refusals,
       ReservationWaits reservationWaits,
+      BudgetWaits budgetWaits,
       CrossShardCalls crossShard,
       Draws draws) {
     this.crossShard = crossShard;
     this.reservationWaits = reservationWaits;
+    this.budgetWaits = budgetWaits;
     this.draws = draws;
     this.services = services;
     this.exec = exec;
@@ -151,7 +155,17 @@ final class WorkerExecution {
       throw e;
     }
     int database = client.session().databaseIndex();
-    Job job = new Job(client, spec, request, database, draws.seed(), work, hasTurn, admission);
+    Job job =
+        new Job(
+            client,
+            spec,
+            request,
+            database,
+            draws.seed(),
+            work,
+            hasTurn,
+            admission,
+            budgetWaits.waitedMs(client));
     if (spec.handler() == FlowHandler.EXEC) {
       client.session().transaction().lend();
     }
@@ -177,9 +191,9 @@ final class WorkerExecution {
       job.client.onLoop(() -> restartAcrossShards(job));
       return;
     }
-    Claims conflict = attempts.conflict;
-    if (conflict != null) {
-      job.client.onLoop(() -> park(job, conflict));
+    Runnable wait = attempts.waitOnLoop;
+    if (wait != null) {
+      job.client.onLoop(() -> park(job, wait));
       return;
     }
     long sequence = worker.txn().observedSequence();
@@ -189,15 +203,15 @@ final class WorkerExecution {
     job.client.onLoop(() -> answer(job.client, job.spec, job.request, reply, sequence));
   }
 
-  /// A worker must not wait for a reservation, whose holder may need a worker. The request comes
-  /// again from the start, because a pause or a failover may begin meanwhile.
-  private void park(Job job, Claims conflict) {
+  /// A worker must not wait for a reservation or the budget, whose holder may need a worker. The
+  /// request comes again from the start, because a pause or a failover may begin meanwhile.
+  private void park(Job job, Runnable wait) {
     if (job.spec.handler() == FlowHandler.EXEC) {
       job.client.session().transaction().takeBackOpen();
     }
     job.client.receipt().suspend();
     job.client.routeAgain(job.request);
-    reservationWaits.park(job.client, conflict);
+    wait.run();
   }
 
   private void restartAcrossShards(Job job) {
@@ -245,7 +259,7 @@ final class WorkerExecution {
     private final Job job;
     private final ColdReads reads;
     private RetryPolicy policy = RetryPolicy.INITIAL;
-    private @Nullable Claims conflict;
+    private @Nullable Runnable waitOnLoop;
     private boolean needsOtherShard;
 
     Attempts(TxnRunner runner, Job job) {
@@ -264,8 +278,8 @@ final class WorkerExecution {
       }
     }
 
-    /// Returns null if it has met a `conflict`, `needsOtherShard`, or would write and the node may
-    /// not any more.
+    /// Returns null if it must `waitOnLoop`, `needsOtherShard`, or would write and the node may not
+    /// any more.
     @Nullable Reply run() {
       while (true) {
         boolean takesTurn = job.needsTurn(reads);
@@ -291,9 +305,15 @@ final class WorkerExecution {
           }
           case Abort.SlotTaken _ -> throw new IllegalStateException("a worker waits for slots");
           case Abort.Reserved(Claims claims) -> {
-            conflict = job.admission == null ? claims : job.admission.claims().addAll(claims);
+            Claims all = job.admission == null ? claims : job.admission.claims().addAll(claims);
+            waitOnLoop = () -> reservationWaits.park(job.client, all);
             return null;
           }
+          case Abort.Contended(long bytes) when BudgetWaits.mayWait(job.budgetWaitMs) -> {
+            waitOnLoop = () -> budgetWaits.park(job.client, bytes, job.budgetWaitMs);
+            return null;
+          }
+          case Abort.Contended contended -> refusal = contended.error();
           case Abort.OtherShard _ -> {
             needsOtherShard = true;
             return null;

@@ -2,6 +2,7 @@ package io.trivet.server.execute;
 
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
@@ -19,6 +20,14 @@ public sealed interface Abort {
 
   /// Memory has no room now, but eviction may make some.
   record NoRoom(NoRoomException need) implements Abort {}
+
+  /// Other requests hold the node's budget, of which this one needs at least so many bytes.
+  record Contended(long bytes) implements Abort {
+    /// Why the request is refused if it cannot wait.
+    public CommandError error() {
+      return new CommandError(ErrorText.REQUEST_BUDGET_CONTENDED);
+    }
+  }
 
   /// Another transaction has reserved what the request needs.
   record Reserved(Claims claims) implements Abort {}
@@ -49,6 +58,7 @@ public sealed interface Abort {
     return switch (e) {
       case ColdMissException miss -> new Cold(miss);
       case NoRoomException need when need.isWorthWaiting() -> new NoRoom(need);
+      case NoRoomException need when need.isBudgetContended() -> new Contended(need.bytes());
       case ReservedException conflict -> new Reserved(conflict.claims());
       case SlotTakenException _ -> new SlotTaken();
       case RollbackException back when back.needsOtherShard() -> new OtherShard();

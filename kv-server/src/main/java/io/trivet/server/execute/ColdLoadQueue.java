@@ -1,6 +1,7 @@
 package io.trivet.server.execute;
 
 import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.memory.RequestBudget;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -25,18 +26,41 @@ public final class ColdLoadQueue implements ColdLoader {
 
   private record Waiting(List<ColdKey> keys, Completion completion) {}
 
+  /// A key's objects in the miss, the load and [ColdReads].
+  private static final int KEY_BYTES = 200;
+
   private final Reader reader;
+  private final RequestBudget budget;
   private final Deque<Waiting> waiting = new ArrayDeque<>(); // Threads: under its own lock
   private boolean isOffering; // Threads: likewise
   private volatile int waitingLoads;
 
-  public ColdLoadQueue(Reader reader) {
+  /// @param budget is charged for the keys of a load, whose request has no transaction meanwhile
+  public ColdLoadQueue(Reader reader, RequestBudget budget) {
     this.reader = reader;
+    this.budget = budget;
+  }
+
+  /// What a request holds while it waits for these keys, about.
+  static long heapBytes(List<ColdKey> keys) {
+    long bytes = 0;
+    for (ColdKey key : keys) {
+      bytes += KEY_BYTES + key.key().length();
+    }
+    return bytes;
   }
 
   @Override
   public void load(List<ColdKey> keys, Completion completion) {
-    Waiting load = new Waiting(keys, completion);
+    RequestBudget.Account account = budget.newAccount();
+    account.hold(heapBytes(keys));
+    Waiting load =
+        new Waiting(
+            keys,
+            failure -> {
+              account.hold(0);
+              completion.done(failure);
+            });
     if (waitingLoads == 0 && offer(load)) {
       return;
     }

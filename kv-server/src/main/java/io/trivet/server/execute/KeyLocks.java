@@ -11,6 +11,7 @@ import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.txn.ColdPages;
+import io.trivet.storage.txn.HeldHeap;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
@@ -28,18 +29,25 @@ public final class KeyLocks {
   /// What a key takes here beside its bytes, about.
   public static final int KEY_BYTES = 72;
 
+  /// Larger arrays are not reused, because no request would account for them.
+  private static final int KEPT_KEYS = 1024;
+
   /// Fewer gain nothing by being prefetched.
   private static final int LEAST_PREFETCHED = 3;
 
   private record Key(int database, int slot, Bytes key, boolean withValue, boolean changesExpiry) {}
 
-  private final List<Key> keys = new ArrayList<>();
+  private List<Key> keys = new ArrayList<>();
   private int[] slots = new int[8];
   private int count;
   private long heapBytes;
   private @Nullable Prefetcher prefetcher;
 
   public void clear() {
+    if (count > KEPT_KEYS) {
+      keys = new ArrayList<>();
+      slots = new int[KEPT_KEYS];
+    }
     keys.clear();
     count = 0;
     heapBytes = 0;
@@ -147,6 +155,8 @@ public final class KeyLocks {
         }
       } catch (ColdMissException miss) {
         missing.addAll(miss.keys());
+        // The next attempt has both the record of the load and the entry.
+        txn.heap().hold(ColdLoadQueue.heapBytes(miss.keys()) + HeldHeap.ENTRY_BYTES);
       }
     }
     txn.useDatabase(database);

@@ -103,7 +103,7 @@ public final class QueueExecution {
   ///
   /// @throws ColdMissException if a command needs cold pages, or keys that its words do not name,
   ///   and they must be loaded first; all has been taken back
-  /// @throws NoRoomException likewise, if eviction may make the room that it needs
+  /// @throws NoRoomException likewise, if eviction or the end of other requests may make room
   public Reply execute(Attempt attempt) {
     Session session = attempt.session();
     OwnedTxn txn = attempt.txn();
@@ -126,7 +126,9 @@ public final class QueueExecution {
       return executeAll(attempt, database);
     } catch (FrameTooLargeException | NoRoomException e) {
       attempt.takeBack(database);
-      if (e instanceof NoRoomException need && need.isWorthWaiting() && isRepeatable(transaction)) {
+      if (e instanceof NoRoomException need
+          && (need.isWorthWaiting() || need.isBudgetContended())
+          && isRepeatable(transaction)) {
         throw e;
       }
       return aborted(

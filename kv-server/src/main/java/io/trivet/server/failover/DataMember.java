@@ -13,6 +13,7 @@ import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.AgentSettings;
 import io.trivet.raft.agent.AgentTimes;
 import io.trivet.raft.agent.GroupAgent;
+import io.trivet.raft.agent.Liveness;
 import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.peer.PeerPulse;
 import io.trivet.server.cluster.host.SplitCopy;
@@ -119,7 +120,7 @@ final class DataMember implements LogListener {
             role,
             group,
             node.random(),
-            other -> isThere(other, pulse));
+            liveness(pulse));
     role.agent(agent);
     following.connect(agent, way.open(following, following, disk));
     catchUp = new CatchUp(self, agent, following, spool);
@@ -417,9 +418,20 @@ final class DataMember implements LogListener {
     }
   }
 
-  private boolean isThere(NodeId other, PeerPulse pulse) {
-    NodeAddress peer = peerOf(other, agent.status().config());
-    return peer != null && pulse.of(peer) == PeerPulse.State.BEATS;
+  private Liveness liveness(PeerPulse pulse) {
+    return new Liveness() {
+      @Override
+      public boolean test(NodeId other) {
+        NodeAddress peer = peerOf(other, agent.status().config());
+        return peer != null && pulse.of(peer) == PeerPulse.State.BEATS;
+      }
+
+      @Override
+      public boolean mayPause(NodeId other) {
+        NodeAddress peer = peerOf(other, agent.status().config());
+        return peer != null && pulse.mayPause(peer);
+      }
+    };
   }
 
   private void follow(GroupConfig config) {

@@ -84,7 +84,7 @@ public final class Shares {
   }
 
   /// The memory for the requests of all members.
-  RequestMemory requests() {
+  public RequestMemory requests() {
     return requests;
   }
 

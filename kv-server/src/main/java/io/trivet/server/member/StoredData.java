@@ -161,7 +161,7 @@ final class StoredData implements NodeData {
 
   @Override
   public ColdLoader coldLoader() {
-    return new ColdLoadQueue(disks.coldReader(storage));
+    return new ColdLoadQueue(disks.coldReader(storage), shares.requests().budget());
   }
 
   @Override

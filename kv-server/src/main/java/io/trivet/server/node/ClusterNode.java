@@ -70,7 +70,9 @@ final class ClusterNode implements ServingPart, MapAccess {
     this.peers = new ClusterPeers(node, config, table, addresses);
     this.maps = new NodeMap(node, config, table, new Maps());
     this.keeper = new MapKeeper(config, table, peers.unlessRemoved(maps::follow));
-    this.transactions = new TransactionPort(table.self(), table::facts, node.clock()::monotonicNs);
+    this.transactions =
+        new TransactionPort(
+            table.self(), table::facts, peers::expectsPauses, node.clock()::monotonicNs);
     this.port = new NodePort(node, config, table, this::seenFrom);
     this.members =
         new ShardMembers(node, config, table, health, port, clones, this::seenFrom, peers::tell);

@@ -14,8 +14,10 @@ import io.trivet.server.config.GroupMember;
 import io.trivet.server.failover.PeerSide;
 import io.trivet.server.member.Node;
 import io.trivet.server.member.Settings;
+import io.trivet.server.process.HeapPressure;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.view.NodeLinkFacts;
+import io.trivet.storage.memory.RequestBudget;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -86,6 +88,12 @@ final class ClusterPeers implements AutoCloseable {
     return opened;
   }
 
+  /// See [NodeTalk#expectsPauses].
+  boolean expectsPauses() {
+    NodeTalk running = talk;
+    return running != null && running.expectsPauses();
+  }
+
   /// Starts the gossip, after [#open].
   ///
   /// @param offered given each newer map that another node has; must not block
@@ -113,6 +121,9 @@ final class ClusterPeers implements AutoCloseable {
                 keeper::quorum),
             members::areDisksWell,
             node.clock());
+    RequestBudget budget = node.shares().requests().budget();
+    begun.warnOfPauses(
+        HeapPressure.ofProcess(node.clock()::monotonicNs, budget::usedBytes)::isHigh);
     open.side().talks().open(begun);
     talk = begun;
     if (!ClusterOptions.seeds(config).isEmpty()) {

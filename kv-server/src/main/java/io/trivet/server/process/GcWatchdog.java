@@ -26,7 +26,7 @@ public final class GcWatchdog {
   private static final int FULL_PERCENT = 85;
   private static final Set<String> FULL_COLLECTORS =
       Set.of("MarkSweepCompact", "G1 Old Generation", "PS MarkSweep");
-  private static final Set<String> OLD_POOLS = Set.of("Tenured Gen", "G1 Old Gen", "PS Old Gen");
+  static final Set<String> OLD_POOLS = Set.of("Tenured Gen", "G1 Old Gen", "PS Old Gen");
 
   private long lastMs;
   private long lastPausedMs;

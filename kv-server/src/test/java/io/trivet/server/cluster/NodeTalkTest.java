@@ -230,6 +230,20 @@ final class NodeTalkTest {
     Await.until("it is no part of the cluster", () -> first.is(2, State.GONE));
   }
 
+  @Test
+  void warningOfPausesReachesOthersAndEndsWhenTheDiskHangs() throws IOException {
+    TalkingNode first = start(1);
+    TalkingNode second = start(2);
+    ClusterMap map = map(1, 3).nextWith(ClusterMap.PEER_VERSION, "4");
+    first.table.adopt(map);
+    second.table.adopt(map);
+    second.talk.warnOfPauses(() -> true);
+    Await.until(
+        "warned", () -> first.talk.expectsPauses() && first.pulse.mayPause(second.place.peer()));
+    second.isWell = false;
+    Await.until("withdrawn", () -> !first.talk.expectsPauses() && first.is(2, State.GONE));
+  }
+
   /// As behind a firewall, or where a node listens on another port than the map has.
   @Test
   void nodeKnowsThatItReachesAnotherAndIsNotReached() throws IOException {

@@ -38,10 +38,13 @@ final class TalkDecoderTest {
               null),
           new TalkMessage.Beat(List.of()),
           new TalkMessage.Beat(List.of(new TalkMessage.Report(new NodeId("n2"), new Tenure(3, 8)))),
+          new TalkMessage.PauseWarning(true),
+          new TalkMessage.PauseWarning(false),
           new TalkMessage.Want(),
           new TalkMessage.Newest("trivet-map 1\nzone å\n"));
 
-  /// Older versions read them too, but for `^` and `+`, which wait for peer version 3.
+  /// Older versions read them too, but for `^` and `+`, which wait for peer version 3, and `pause`,
+  /// which waits for 4.
   @Test
   void wordsAreForEver() {
     assertThat(MESSAGES.stream().map(TalkMessage::encode))
@@ -53,6 +56,8 @@ final class TalkDecoderTest {
             "state 7 +5",
             "beat",
             "beat n2=3:8",
+            "pause 1",
+            "pause 0",
             "want",
             "map\ntrivet-map 1\nzone å\n");
     ByteBuf first = TalkDecoder.first(new TalkMessage.Want());

@@ -6,6 +6,7 @@ import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.storage.memory.RequestBudget;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,8 +38,8 @@ final class RequestBudgetTest {
 
   @Test
   void largeRepliesAreRefusedOnEventLoopsAndWorkersWhileSmallOnesPass() {
-    assertThat(client.ask("MGET", "large", "large", "large", "large")).contains(CONTENDED);
-    assertThat(client.ask("SORT", "list", "BY", "nosort", "GET", "*")).contains(CONTENDED);
+    assertThat(askAndWait("MGET", "large", "large", "large", "large")).contains(CONTENDED);
+    assertThat(askAndWait("SORT", "list", "BY", "nosort", "GET", "*")).contains(CONTENDED);
     assertThat(client.ask("SORT", "list", "ALPHA")).startsWith("*4");
   }
 
@@ -48,7 +49,7 @@ final class RequestBudgetTest {
     client.ask("INCR", "n");
     client.ask("MGET", "large", "large", "large", "large");
 
-    assertThat(client.ask("EXEC")).startsWith("-EXECABORT").contains(CONTENDED);
+    assertThat(askAndWait("EXEC")).startsWith("-EXECABORT").contains(CONTENDED);
     assertThat(client.ask("EXISTS", "n")).isEqualTo(":0\r\n");
   }
 
@@ -61,10 +62,36 @@ final class RequestBudgetTest {
       })
   void aScriptIsRolledBackAndSucceedsOnceOthersHaveEnded(String body) {
     String script = "local n = redis.call('INCR', 'n') " + body + " return n";
-    assertThat(client.ask("EVAL", script, "0", LARGE)).contains(CONTENDED);
+    assertThat(client.ask("EVAL", script, "0", LARGE)).isEmpty();
+    assertThat(node.connect().ask("EVAL", "return redis.call('DBSIZE')", "0")).isEqualTo(":2\r\n");
 
     others.hold(0);
+    node.pass(20);
+    assertThat(client.take()).isEqualTo(":1\r\n");
+  }
 
-    assertThat(client.ask("EVAL", script, "0", LARGE)).isEqualTo(":1\r\n");
+  @Test
+  void coldKeysCountBeforeTheyAreLoaded() {
+    others.hold(0);
+    node.keyspace().spareHeapBytes(600_000);
+    node.memoryRoom(0);
+    node.disk().put(0, "{cold}1", "x");
+
+    assertThat(exists("{warm}")).isEqualTo(":0\r\n");
+    assertThat(exists("{cold}")).startsWith("-OOM");
+    assertThat(node.disk().loads()).isZero();
+  }
+
+  private String exists(String tag) {
+    return client.ask(
+        IntStream.range(0, 2000).mapToObj(i -> i == 0 ? "EXISTS" : tag + i).toArray(String[]::new));
+  }
+
+  private String askAndWait(String... words) {
+    assertThat(client.ask(words)).isEmpty();
+    for (long ms = 0; ms < RequestBudget.MAX_WAIT_MS; ms += 20) {
+      node.pass(20);
+    }
+    return client.take();
   }
 }

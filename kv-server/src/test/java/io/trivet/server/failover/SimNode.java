@@ -115,7 +115,8 @@ final class SimNode implements MemberRunner {
   private void openPeerPort() {
     TalkPort talks = new TalkPort();
     talks.open(talk);
-    var transactions = new TransactionPort(machine.id, table::facts, machine::monotonicNs);
+    var transactions =
+        new TransactionPort(machine.id, table::facts, () -> false, machine::monotonicNs);
     process.runningShards.connect(shard ->
         ObservedTransport.open(
             transactions,

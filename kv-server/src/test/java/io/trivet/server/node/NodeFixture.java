@@ -241,7 +241,7 @@ public final class NodeFixture implements AutoCloseable {
         table,
         new BlockedCalls(),
         workers,
-        new ColdLoadQueue(disk),
+        new ColdLoadQueue(disk, requestBudget),
         new LogRoom(
             log::hasRoom,
             () -> isDiskShort,
@@ -365,6 +365,10 @@ public final class NodeFixture implements AutoCloseable {
   /// The commands that it serves.
   public CommandTable commands() {
     return shared.commands();
+  }
+
+  public ExecutionServices services() {
+    return shared;
   }
 
   /// Lets so many be connected to its [#listener].

@@ -20,6 +20,9 @@ public final class RequestBudget {
   /// An account up to this size is not counted, so small requests take no lock and never fail.
   public static final long SMALL_BYTES = 96 << 10;
 
+  /// How long a request waits for others to release memory before it is refused.
+  public static final long MAX_WAIT_MS = 10_000;
+
   /// The answer to a request for memory.
   public enum Verdict {
     GRANTED,

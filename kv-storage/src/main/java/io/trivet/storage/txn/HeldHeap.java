@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class HeldHeap {
 
   /// An [Entry] with its places in the [EntrySet], about.
-  private static final int ENTRY_BYTES = 100;
+  public static final int ENTRY_BYTES = 100;
 
   /// The packed collections of so many keys stay from one command to the next.
   private static final int FEW_KEYS = 64;
@@ -111,6 +111,19 @@ public final class HeldHeap {
   public void hold(long bytes) {
     keptBytes += bytes;
     requireRoom(0);
+  }
+
+  /// Like [#hold], before so many keys are met. A refusal at the last key would come after the heap
+  /// has filled. Many keys must fit the budget even if the request runs alone.
+  ///
+  /// @throws NoRoomException if there is no room for them
+  public void holdBeforeKeys(long bytes, int keys) {
+    long allBytes = bytes + (long) ENTRY_BYTES * keys;
+    if (keys > FEW_KEYS && account != null && allBytes > budgetBytes) {
+      throw NoRoomException.ofBudget(RequestBudget.Verdict.TOO_LARGE, allBytes);
+    }
+    keptBytes += bytes;
+    requireRoom((long) ENTRY_BYTES * keys);
   }
 
   /// One of several commands begins. No editor of those before is used any more: what they have

@@ -177,8 +177,6 @@ final class BranchTask {
     } else if (failure instanceof FrameTooLargeException
         || (failure instanceof NoRoomException need && need.isRequestTooLarge())) {
       refuse(new Outcome.TooLarge());
-    } else if (failure instanceof NoRoomException need && need.isBudgetContended()) {
-      refuse(new Outcome.HeapShort());
     } else {
       aborted(Abort.of(failure, "step"));
     }
@@ -198,6 +196,7 @@ final class BranchTask {
               .services
               .memoryRoom()
               .await(policy.bytesToAwait(), need.isCollection(), this::waited);
+      case Abort.Contended _ -> refuse(new Outcome.HeapShort());
       case Abort.SlotTaken _ -> awaitLongRun();
       case Abort.Reserved(Claims claims) -> {
         conflict = claims;

@@ -119,6 +119,9 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
       var _ = owner.stopPredicting();
       return rounds::restart;
     } catch (RuntimeException e) {
+      if (e instanceof NoRoomException need && need.isBudgetContended()) {
+        return rounds::restartWithMemory;
+      }
       Reply error = ErrorReplies.reply(e, call.spec().name());
       return owner.stopPredicting() ? rounds::restart : () -> failed.accept(error);
     }

@@ -128,6 +128,15 @@ final class CrossShardScripts implements HomeScripts {
   }
 
   @Override
+  public synchronized void releaseThread() {
+    if (hasThread && !hasEnded) {
+      Objects.requireNonNull(lease).end();
+      lease = null;
+      hasThread = false;
+    }
+  }
+
+  @Override
   public synchronized void end(boolean isCompleted) {
     if (hasEnded) {
       return;

@@ -43,4 +43,7 @@ public interface CrossShardRequest {
 
   /// The last call, made exactly once.
   void ended(Outcome outcome);
+
+  /// Between two attempts, it queues for memory. It must keep nothing that a holder may need.
+  default void awaitsMemory() {}
 }

@@ -48,4 +48,7 @@ public interface Execution {
 
   /// Abandons this attempt, and starts the request's next.
   void restart();
+
+  /// The same after a wait, because other requests hold the memory that this one needs.
+  void restartWithMemory();
 }

@@ -162,6 +162,11 @@ final class HomeAttempt implements Execution {
     whenIdle(request::restart);
   }
 
+  @Override
+  public void restartWithMemory() {
+    whenIdle(() -> request.refused(new Outcome.HeapShort()));
+  }
+
   private void whenIdle(Runnable call) {
     context.run(() -> {
       if (state != State.ENDED) {

@@ -376,7 +376,7 @@ final class Participation {
     if (!hasRecord() && connection.isTransferring()) {
       heard();
     }
-    if (!isAtHome() && context.isDue(silentAtNs)) {
+    if (!isAtHome() && (hasRecord() ? context.isDue(silentAtNs) : context.isSilent(silentAtNs))) {
       homeIsSilent();
     }
     if (state == State.DECIDING || state == State.FINISHING || isAbortPending) {

@@ -2,6 +2,7 @@ package io.trivet.server.crossshard.protocol;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +35,7 @@ final class RunningRequest {
 
   private static final long LONGEST_PAUSE_NS = MILLISECONDS.toNanos(160);
 
-  /// How often a shard may be short of heap before the request fails; about 2 s of pauses.
+  /// A request fails once a shard has been short of heap this often, and for the longest wait.
   private static final int MOST_SHORTAGES = 16;
 
   /// Results that have yet to arrive are of unknown size, so a retry asks for this many times more.
@@ -52,6 +53,7 @@ final class RunningRequest {
   private long learnedBytes;
   private int restarts;
   private int shortages;
+  private long waitsForHeapUntilNs;
   private long pauseNs = FIRST_PAUSE_NS;
 
   /// Null until a shard has been unavailable.
@@ -124,6 +126,7 @@ final class RunningRequest {
 
   private void retryWithMemory(long bytes) {
     if (!hasEnded) {
+      request.awaitsMemory();
       request.resultMemory().awaitTurn(bytes, () -> context.post(this::startAttempt));
     }
   }
@@ -131,6 +134,9 @@ final class RunningRequest {
   /// Each shortage doubles the part of home's window that the request takes, up to all of it, so
   /// that fewer large requests of this node compete for the shard's heap.
   private void retryAfterShortage() {
+    if (shortages == 0) {
+      waitsForHeapUntilNs = context.nowNs() + MILLISECONDS.toNanos(RequestBudget.MAX_WAIT_MS);
+    }
     long bytes = request.resultMemory().windowBytes() >> Math.max(0, 2 - shortages++);
     isRetrying = true;
     abandonAttempt();
@@ -139,7 +145,8 @@ final class RunningRequest {
 
   /// Aborts the current attempt, and retries or ends.
   void refused(Refusal refusal) {
-    if (refusal instanceof Outcome.HeapShort && shortages < MOST_SHORTAGES) {
+    if (refusal instanceof Outcome.HeapShort
+        && (shortages < MOST_SHORTAGES || !context.isDue(waitsForHeapUntilNs))) {
       retryAfterShortage();
       return;
     }

@@ -19,6 +19,9 @@ final class ShardContext {
   /// A peer that says nothing about an attempt for so long is assumed to have lost it.
   static final long SILENCE_NS = MILLISECONDS.toNanos(1_000);
 
+  /// Added while pauses are expected. A retry would repeat the work that has caused them.
+  private static final long PAUSE_NS = MILLISECONDS.toNanos(5_000);
+
   final ShardEnvironment environment;
 
   /// Leads from this shard to itself.
@@ -60,6 +63,12 @@ final class ShardContext {
 
   boolean isDue(long deadlineNs) {
     return nowNs() - deadlineNs >= 0;
+  }
+
+  /// Whether to give up on a peer that should have been heard by this time.
+  boolean isSilent(long deadlineNs) {
+    return isDue(deadlineNs)
+        && (!environment.transport().expectsPauses() || isDue(deadlineNs + PAUSE_NS));
   }
 
   TransactionLimits limits() {

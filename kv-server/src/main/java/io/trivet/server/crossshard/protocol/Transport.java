@@ -18,6 +18,11 @@ public interface Transport {
   /// See [Connection#isTransferring]; of the connection that [#send] uses.
   boolean isTransferring(int shard);
 
+  /// Whether large requests may keep a live shard, also this one, from answering for seconds.
+  default boolean expectsPauses() {
+    return false;
+  }
+
   /// The connection on which a message has arrived.
   interface Connection {
     /// Sends to the member at the other end, or does nothing if the connection is closed.

@@ -112,7 +112,7 @@ final class Votes {
       }
       if (context.environment.transport().isTransferring(shard)) {
         vote.heardNs = context.nowNs();
-      } else if (context.isDue(vote.heardNs + ShardContext.SILENCE_NS)) {
+      } else if (context.isSilent(vote.heardNs + ShardContext.SILENCE_NS)) {
         return shard;
       }
     }

@@ -145,6 +145,13 @@ final class CommandTransaction implements CrossShardRequest {
   }
 
   @Override
+  public void awaitsMemory() {
+    if (hasScript) {
+      scripts.releaseThread();
+    }
+  }
+
+  @Override
   public void deciding() {
     receipt.resume();
   }

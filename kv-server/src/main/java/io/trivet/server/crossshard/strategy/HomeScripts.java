@@ -30,6 +30,9 @@ public interface HomeScripts {
   /// The attempt will not commit. Its script stops, no callback runs, and its messages are dropped.
   void discard();
 
+  /// After [#discard]: gives up the thread until the next attempt.
+  default void releaseThread() {}
+
   /// The request has ended, and gives up its thread.
   void end(boolean isCompleted);
 }

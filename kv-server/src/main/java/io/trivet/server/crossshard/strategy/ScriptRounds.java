@@ -98,6 +98,11 @@ public final class ScriptRounds {
     execution.restart();
   }
 
+  /// See [Execution#restartWithMemory].
+  public void restartWithMemory() {
+    execution.restartWithMemory();
+  }
+
   private CommandRounds rounds(boolean allowsOom) {
     return new CommandRounds(
         execution, new Caller(client.keepsAccessClock(), true, allowsOom), home, chunkMode);

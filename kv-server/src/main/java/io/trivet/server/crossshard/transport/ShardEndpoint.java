@@ -122,6 +122,11 @@ final class ShardEndpoint implements Transport {
     return connection != null && connection.isTransferring();
   }
 
+  @Override
+  public boolean expectsPauses() {
+    return port.expectsPauses();
+  }
+
   /// Moves a connection that has greeted from the peer port's loop to the shard's.
   void accept(Channel channel) {
     channel

@@ -42,6 +42,10 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
 
   private static final int CONNECT_MS = 1_000;
   private static final int STALL_MS = 2_000;
+
+  /// Periods of [#STALL_MS] that are allowed while pauses are expected.
+  private static final int MAX_BUSY_STALLS = 3;
+
   private static final int MOST_QUEUED = 1 << 20;
   private static final int BATCH_BYTES = 1 << 16;
   private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(1 << 19, 1 << 20);
@@ -66,6 +70,7 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
   private boolean isFlushDue;
   private boolean isWatched;
   private boolean hasProgressed;
+  private int stalls;
   private long transferringUntilNs;
   private long nextReportNs;
 
@@ -187,10 +192,11 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
 
   private void watch() {
     isWatched = false;
+    stalls = hasProgressed || queue.isEmpty() ? 0 : stalls + 1;
     if (queue.isEmpty()) {
       return;
     }
-    if (hasProgressed) {
+    if (stalls < (owner.expectsPauses() ? MAX_BUSY_STALLS : 1)) {
       watchLater();
     } else {
       fail("the other node does not read");

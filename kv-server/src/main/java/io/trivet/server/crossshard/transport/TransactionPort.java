@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -54,14 +55,21 @@ public final class TransactionPort {
 
   private final NodeId self;
   private final Supplier<ClusterFacts> facts;
+  private final BooleanSupplier expectsPauses;
   private final LongSupplier monotonicNs;
   private final Map<Integer, ShardEndpoint> serving = new ConcurrentHashMap<>();
   private volatile @Nullable KnownRanges known;
 
   /// @param facts what the node knows of its cluster now
-  public TransactionPort(NodeId self, Supplier<ClusterFacts> facts, LongSupplier monotonicNs) {
+  /// @param expectsPauses see [Transport#expectsPauses]
+  public TransactionPort(
+      NodeId self,
+      Supplier<ClusterFacts> facts,
+      BooleanSupplier expectsPauses,
+      LongSupplier monotonicNs) {
     this.self = self;
     this.facts = facts;
+    this.expectsPauses = expectsPauses;
     this.monotonicNs = monotonicNs;
   }
 
@@ -126,6 +134,10 @@ public final class TransactionPort {
   @Nullable ShardFacts servedElsewhere(int shard) {
     ShardFacts found = facts.get().shard(shard);
     return found != null && found.isServed() && !found.primary().isOn(self) ? found : null;
+  }
+
+  boolean expectsPauses() {
+    return expectsPauses.getAsBoolean();
   }
 
   long nowNs() {

@@ -26,6 +26,8 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /// The protocol's costs, limits and outcomes, one scenario at a time and in simulated time.
@@ -319,6 +321,19 @@ final class ShardTransactionsTest {
 
     assertThat(await(request).outcome).isEqualTo(COMPLETED);
     assertThat(request.attempts).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 3000, false", "false, 3000, true", "true, 7000, true"})
+  void expectedPauseIsNotMistakenForSilence(boolean isExpected, long pauseMs, boolean isRetried) {
+    SimRequest request = submit(1, script(List.of(append(8, 1), append(10, 2)), 2));
+    request.pauseNs = 100 * MS;
+    cluster.pass(50 * MS);
+    primary(1).transport.expectsPauses = isExpected;
+    primary(2).transport.expectsPauses = isExpected;
+    primary(2).transport.busyUntilNs = pauseMs * MS;
+
+    assertThat(await(request).attempts > 1).isEqualTo(isRetried);
   }
 
   @Test

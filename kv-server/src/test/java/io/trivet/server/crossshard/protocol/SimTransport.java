@@ -23,6 +23,11 @@ final class SimTransport implements Transport {
   /// Until then a large message holds up all others.
   long transferringUntilNs;
 
+  /// Until then all messages are delayed without a sign of progress.
+  long busyUntilNs;
+
+  boolean expectsPauses;
+
   private final SimPrimary owner;
   private final SimCluster cluster;
   private final SimWorld world;
@@ -62,6 +67,11 @@ final class SimTransport implements Transport {
   @Override
   public boolean isTransferring(int shard) {
     return ends.stream().anyMatch(end -> end.peer.shard.number == shard && end.isTransferring());
+  }
+
+  @Override
+  public boolean expectsPauses() {
+    return expectsPauses;
   }
 
   private End connectionTo(SimPrimary target) {
@@ -155,12 +165,17 @@ final class SimTransport implements Transport {
     }
 
     private long backlogNs() {
+      return Math.max(
+          transferNs(), Math.max(busyUntilNs, peer.transport.busyUntilNs) - world.nowNs());
+    }
+
+    private long transferNs() {
       return Math.max(transferringUntilNs, peer.transport.transferringUntilNs) - world.nowNs();
     }
 
     @Override
     public boolean isTransferring() {
-      return !isClosed && backlogNs() > 0;
+      return !isClosed && transferNs() > 0;
     }
 
     private void close(boolean isNoticed) {

@@ -2,13 +2,18 @@ package io.trivet.server.crossshard.strategy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.cluster.Await;
+import io.trivet.server.crossshard.call.LuaHomeScripts;
 import io.trivet.server.crossshard.protocol.Outcome;
 import io.trivet.server.crossshard.protocol.RequestMemory;
 import io.trivet.server.crossshard.protocol.TransactionMessage;
 import io.trivet.server.crossshard.strategy.ThreeShards.Started;
+import io.trivet.server.resp.Request;
+import io.trivet.storage.memory.RequestBudget;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -182,12 +187,65 @@ final class LargeRequestsTest {
   }
 
   @Test
+  void scriptsThatWaitForTheirTurnHoldNoThread() {
+    RequestMemory.Lease other = takeAllResultMemory();
+    List<Started> large = new ArrayList<>();
+    for (int i = 0; i < 32; i++) {
+      large.add(eval("return #redis.call('GET', '{c}')"));
+    }
+
+    assertThat(await(eval("return redis.call('INCR', '{a}n')"))).isEqualTo(":1");
+    assertThat(large).allMatch(each -> each.answer == null);
+    other.release();
+    assertThat(large).allMatch(each -> await(each).equals(":" + VALUE_BYTES));
+  }
+
+  @Test
+  void aScriptWaitsUntilThereIsMemoryForLua() {
+    RequestBudget.Account others = cluster.shard(1).node.requestBudget().newAccount();
+    others.hold(RequestBudget.NODE_BYTES);
+    Started script =
+        eval(
+            "local n = redis.call('INCR', '{a}n') local kept = {}"
+                + " for i = 1, 4 do kept[i] = string.rep(i, 1e6) end redis.call('PING') return n");
+    runUntil(() ->
+        cluster.sent.stream().anyMatch(TransactionMessage.Abort.class::isInstance)
+            || script.answer != null);
+    assertThat(script.text()).isEmpty();
+
+    others.hold(0);
+
+    assertThat(await(script)).isEqualTo(":1");
+  }
+
+  private Started eval(String script) {
+    return cluster.start(
+        1,
+        cluster.single(0, Request.of("EVAL", script, "0")),
+        LuaHomeScripts.of(cluster.shard(1).node));
+  }
+
+  private String await(Started script) {
+    runUntil(() -> script.answer != null);
+    return script.text();
+  }
+
+  private void runUntil(BooleanSupplier isDone) {
+    Await.until(
+        "the scripts have advanced",
+        () -> {
+          cluster.pass(1);
+          return isDone.getAsBoolean();
+        });
+  }
+
+  @Test
   void aLastingShortageOfAShardEndsWithOomAndNoEffect() {
     shrinkHeap(2);
     cluster.shard(2).transactions.countQueued(10 * VALUE_BYTES);
 
     Started refused = cluster.run(1, "MSET {b} 1 {c} x" + VALUE);
-    cluster.pass(3_000);
+    cluster.pass(11_000);
 
     assertThat(refused.text()).startsWith("-OOM too many large requests");
     cluster.shard(2).transactions.countQueued(-10 * VALUE_BYTES);

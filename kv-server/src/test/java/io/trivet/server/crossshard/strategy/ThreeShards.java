@@ -111,6 +111,10 @@ final class ThreeShards implements AutoCloseable {
   }
 
   Started start(int home, ReceivedRequest request) {
+    return start(home, request, null);
+  }
+
+  Started start(int home, ReceivedRequest request, @Nullable HomeScripts scripts) {
     Started started = new Started();
     RequestMemory.Lease results = shard(home).results.lease();
     started.command =
@@ -118,7 +122,7 @@ final class ThreeShards implements AutoCloseable {
             .requests
             .start(
                 request,
-                null, // no scripts
+                scripts,
                 results,
                 receipt,
                 answer -> {

@@ -256,7 +256,7 @@ final class TransactionPortTest {
     for (int i = 1; i <= 3; i++) {
       NodeId id = new NodeId("n" + i);
       ClusterTable table = new ClusterTable(id, new SystemClock());
-      TransactionPort port = new TransactionPort(id, table::facts, () -> 0);
+      TransactionPort port = new TransactionPort(id, table::facts, () -> false, () -> 0);
       PeerTransport transport = new PeerTransport(io.peerIo(), tls);
       closings.add(transport::close);
       int number = freePort();

@@ -1,0 +1,14 @@
+package io.trivet.server.crossshard.call;
+
+import io.trivet.server.crossshard.strategy.HomeScripts;
+import io.trivet.server.node.NodeFixture;
+
+/// The real [HomeScripts], for the tests of other packages.
+public final class LuaHomeScripts {
+  private LuaHomeScripts() {}
+
+  /// Those of one request of a new client.
+  public static HomeScripts of(NodeFixture node) {
+    return new CrossShardScripts(node.services(), node.connect().session(), 1, node.loop());
+  }
+}
