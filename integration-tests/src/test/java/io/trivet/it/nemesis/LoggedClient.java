@@ -219,7 +219,7 @@ final class LoggedClient implements Runnable {
   }
 
   /// A call on a group may change nothing, or change keys of another shard than the routing key's.
-  private static boolean provesWrite(Call call) {
+  static boolean provesWrite(Call call) {
     return !READS.contains(call.verb()) && !call.isOnGroup();
   }
 

@@ -287,11 +287,16 @@ final class Scene {
     mayStall = false;
     long beginNs = System.nanoTime();
     long countsFromNs = beginNs;
+    boolean isStarting = false;
     while (pulse.awaitWrite(REVIVE_AFTER_MS) < 0) {
       noteEnded();
       target.members().forEach(Member::start);
       if (waitsForStarts && !health.areAllThere()) {
         countsFromNs = System.nanoTime();
+        isStarting = true;
+      } else if (isStarting) {
+        record("all members have started");
+        isStarting = false;
       }
       if (elapsedMs(beginNs) > GIVES_UP_AFTER_MS) {
         throw new IllegalStateException(
