@@ -9,6 +9,10 @@ import java.util.function.Supplier;
 public final class Patience {
   private static final long LIMIT_NS = TimeUnit.MINUTES.toNanos(2);
   private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /// A costly condition, such as `kv cluster status`, must leave the CPU to the servers.
+  private static final int PAUSE_PER_CHECK_TIME = 4;
 
   private Patience() {}
 
@@ -24,11 +28,12 @@ public final class Patience {
   /// @return how long that took, in milliseconds
   public static long until(Supplier<String> what, Condition condition) {
     long beginNs = System.nanoTime();
-    while (!holds(condition)) {
+    for (long checkNs = beginNs; !holds(condition); checkNs = System.nanoTime()) {
       if (System.nanoTime() - beginNs > LIMIT_NS) {
         throw new AssertionError("not in two minutes: " + what.get());
       }
-      LockSupport.parkNanos(LOOK_NS);
+      long pauseNs = PAUSE_PER_CHECK_TIME * (System.nanoTime() - checkNs);
+      LockSupport.parkNanos(Math.clamp(pauseNs, LOOK_NS, LONGEST_PAUSE_NS));
     }
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNs);
   }

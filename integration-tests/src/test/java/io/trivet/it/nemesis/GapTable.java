@@ -62,7 +62,8 @@ final class GapTable {
   }
 
   private static String timeline(History history, long fromNs, long toNs) {
-    StringBuilder text = new StringBuilder("\nThe longest gap, with seed " + history.seed() + ":\n");
+    StringBuilder text =
+        new StringBuilder("\nThe longest gap, with seed " + history.seed() + ":\n");
     for (Event event : history.events()) {
       if (event instanceof Event.Fault(long atNs, String fault) && atNs >= fromNs && atNs < toNs) {
         text.append("%7.0f ms %s\n".formatted((atNs - fromNs) / MS, fault));

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.platform.engine.DiscoverySelector;
@@ -116,6 +117,7 @@ final class JUnitWorker {
   /// Prints each event at once, because a timeout would lose a summary.
   private static final class Progress implements TestExecutionListener {
     private final PrintStream out;
+    private final long startNs = System.nanoTime();
     private int passed;
     private int problems;
 
@@ -125,7 +127,8 @@ final class JUnitWorker {
 
     @Override
     public void executionStarted(TestIdentifier test) {
-      out.println("STARTED " + test.getLegacyReportingName());
+      long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs);
+      out.println("STARTED " + test.getLegacyReportingName() + " at " + seconds + " s");
     }
 
     @Override

@@ -45,6 +45,12 @@ public enum Stage {
     return List.of(QUICK, MODEL, SIMULATIONS, CONTROLS, SEEDS).contains(this);
   }
 
+  /// Whether only the soak runs it with the optimizing JIT compiler. Its JVMs exit before that
+  /// compiler's work pays off.
+  boolean isOptimizedOnlyInSoak() {
+    return List.of(SERVERS, UPGRADE, CORRUPTION, CLIENTS, BROWSER, S3, PROMETHEUS).contains(this);
+  }
+
   /// Whether its test methods are long and share no setup, so that each is a unit.
   boolean splitsClasses() {
     return List.of(MODEL, UPGRADE, NEMESIS, MATRIX).contains(this);

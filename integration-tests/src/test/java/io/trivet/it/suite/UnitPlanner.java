@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 /// Divides tests into units.
 ///
 /// The full suite has every test in its stage, and seeded classes again in the stage `seeds`. The
-/// soak has the classes that `.ci/sizes` lists for it, and all other seeded classes.
+/// soak has the classes that `.ci/sizes` lists for it, all other seeded classes, and the stages
+/// that the full suite runs without the optimizing compiler.
 ///
 /// @param rotation selects new seeds and the offsets of sweeps
 /// @param checksMemory the tests that run with checked access to native memory
@@ -91,7 +92,7 @@ record UnitPlanner(
     boolean runsUnlisted =
         stage == Stage.SEEDS
             ? tests.stream().anyMatch(test -> test.isSeeded() && test.stage().isDeterministic())
-            : !isSoak;
+            : !isSoak || stage.isOptimizedOnlyInSoak();
     if (row.isEmpty() && !runsUnlisted) {
       return List.of();
     }
@@ -116,6 +117,9 @@ record UnitPlanner(
     List<String> all = new ArrayList<>(properties);
     if (checksMemory.test(tests.getFirst())) {
       all.add("-Dtrivet.memory.checked=true");
+    }
+    if (!isSoak && stage.isOptimizedOnlyInSoak()) {
+      all.addAll(List.of("-XX:TieredStopAtLevel=1", "-Dtrivet.compilerLevel=1"));
     }
     return new Unit(stage, (isSoak ? "soak/" : "") + stage + "/" + name, tests, all);
   }

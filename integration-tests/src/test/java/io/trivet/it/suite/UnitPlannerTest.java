@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -50,8 +51,23 @@ final class UnitPlannerTest {
 
     assertThat(units)
         .map(Unit::name)
-        .containsExactly("soak/seeds/SeededTest-0", "soak/seeds/SeededTest-1");
-    assertThat(units.getLast().properties()).contains("-Dtrivet.part=1", "-Dtrivet.seeds=500");
+        .containsExactly(
+            "soak/seeds/SeededTest-0", "soak/seeds/SeededTest-1", "soak/servers/m.cluster");
+    assertThat(units.get(1).properties()).contains("-Dtrivet.part=1", "-Dtrivet.seeds=500");
+  }
+
+  @Test
+  void everyTestRunsWithTheOptimizingCompilerInOneOfTheSuites() {
+    Predicate<Unit> isOptimized = unit -> !unit.properties().contains("-XX:TieredStopAtLevel=1");
+
+    assertThat(plan(false))
+        .filteredOn(isOptimized.negate())
+        .map(Unit::name)
+        .containsExactly("servers/m.cluster");
+    assertThat(Stream.concat(plan(false).stream(), plan(true).stream()))
+        .filteredOn(isOptimized)
+        .flatMap(Unit::tests)
+        .containsAll(TESTS);
   }
 
   @Test

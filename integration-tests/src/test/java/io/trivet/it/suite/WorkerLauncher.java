@@ -67,11 +67,12 @@ final class WorkerLauncher implements UnitScheduler.Launcher {
 
   @Override
   public ResultStore.Outcome run(Unit unit, Path log) throws IOException, InterruptedException {
-    List<String> options = new ArrayList<>(unit.properties());
+    List<String> options = new ArrayList<>();
     options.add("-XX:TieredStopAtLevel=4"); // as in production, and unlike mvn verify
     if (!unit.tests().getFirst().className().endsWith("IT")) {
       options.add("-Dtrivet.compilerLevel=1"); // as in integration-tests/pom.xml
     }
+    options.addAll(unit.properties());
     options.addAll(overrides);
     Path list =
         Files.write(Path.of(log + ".tests"), unit.tests().stream().map(TestMethod::id).toList());
