@@ -25,6 +25,9 @@ public record ChunkLimits(long wholeBytes) {
   /// The buffers of a larger chunk would be humongous objects in a small G1 heap.
   private static final int MAX_CHUNK_BYTES = 240 << 10;
 
+  /// A round waits only once for room in memory and in the WAL, so it stages less than 1 MiB.
+  private static final int MAX_MERGES_PER_ROUND = 4;
+
   private static final long MAX_SENT_WHOLE_BYTES = 1 << 20;
 
   /// A result that is built whole holds its event loop meanwhile.
@@ -73,6 +76,11 @@ public record ChunkLimits(long wholeBytes) {
   /// The size of a chunk. Smaller values are never staged.
   public int chunkBytes() {
     return (int) Math.min(wholeBytes, MAX_CHUNK_BYTES);
+  }
+
+  /// How many chunks of a result are merged in one round, if they stay on their shard.
+  public int mergesPerRound() {
+    return Math.clamp(wholeBytes / MAX_SENT_WHOLE_BYTES, 1, MAX_MERGES_PER_ROUND);
   }
 
   /// The limits where a result must also fit into a draft of this size.

@@ -1,5 +1,7 @@
 package io.trivet.storage.checkpoint;
 
+import io.trivet.storage.store.StoreBatch;
+
 /// When checkpoints are made and how large their steps are.
 ///
 /// @param intervalMs from the start of one to the start of the next
@@ -7,6 +9,7 @@ package io.trivet.storage.checkpoint;
 ///   waiting spares no writes: bounds what a start replays
 /// @param batchBytes rows that are written at one time
 /// @param lockBytes rows that are copied under one hold of a slot's lock
+
 public record CheckpointOptions(long intervalMs, long redoBytes, int batchBytes, int lockBytes) {
 
   public CheckpointOptions {
@@ -20,6 +23,11 @@ public record CheckpointOptions(long intervalMs, long redoBytes, int batchBytes,
   /// MiB come from the system each time, and cost more than what is copied into them.
   public static CheckpointOptions defaults() {
     return new CheckpointOptions(10_000, 256L << 20, 1 << 20, 256 << 10);
+  }
+
+  /// The rows of a large value that are written at one time.
+  int partBytes() {
+    return Math.min(batchBytes, StoreBatch.PART_BYTES);
   }
 
   public CheckpointOptions withIntervalMs(long ms) {

@@ -8,6 +8,7 @@ import io.trivet.storage.keyspace.DroppedSlots;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.PendingTransfers;
 import io.trivet.storage.keyspace.PinnedRows;
+import io.trivet.storage.keyspace.StagingBacklog;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
@@ -105,6 +106,7 @@ public final class Checkpointer {
   private final LargeStringWalk strings;
   private final DroppedSlots droppedSlots;
   private final PendingTransfers transfers;
+  private final StagingBacklog staging;
   private final DroppedRows droppedRows;
   private final CheckpointRequests requests = new CheckpointRequests();
   private final CheckpointMeter meter;
@@ -171,6 +173,7 @@ public final class Checkpointer {
     this.strings = new LargeStringWalk(this.store, residence);
     this.droppedSlots = keyspace.droppedSlots();
     this.transfers = keyspace.transfers();
+    this.staging = keyspace.stagingBacklog();
     this.droppedRows = new DroppedRows(this.store);
     this.meter = new CheckpointMeter(clock);
     this.idleCompaction = new IdleCompaction(keyspace, clock);
@@ -353,6 +356,7 @@ public final class Checkpointer {
     long unsaved = unsavedBytes();
     return requests.isWaiting()
         || isSettleDue()
+        || staging.isCheckpointDue()
         || unsaved >= pace.dueBytes(options.redoBytes(), spareDiskBytes)
         || idleNs() == 0;
   }
@@ -370,6 +374,7 @@ public final class Checkpointer {
     requests.begin();
     startedNs = clock.monotonicNs();
     meter.start();
+    staging.checkpointBegins();
     slot = 0;
     position = 0;
     staleExpiries.begin();
@@ -390,12 +395,12 @@ public final class Checkpointer {
   }
 
   private Step copyRows() throws StoreException {
-    if (batch.copies().isEmpty()) {
+    if (!batch.copies().hasNextPart()) {
       addPages(options);
       batch.end();
       return next(Phase.WRITE);
     }
-    StoreBatch part = batch.copies().nextPart(store, options.batchBytes());
+    StoreBatch part = batch.copies().nextPart(store, options.partBytes());
     spilled.add(part);
     meter.count(part);
     return Step.WORKED;
@@ -456,13 +461,13 @@ public final class Checkpointer {
   /// At once: the next drain may show the same key again, with newer rows.
   private void addPages(CheckpointOptions now) throws StoreException {
     try {
-      for (StoreBatch pages = batch.shadowPages(now.batchBytes());
+      for (StoreBatch pages = batch.shadowPages(now.partBytes());
           !pages.isEmpty();
-          pages = batch.shadowPages(now.batchBytes())) {
+          pages = batch.shadowPages(now.partBytes())) {
         store.write(pages);
         meter.count(pages);
       }
-      while (!batch.addPages(2L * now.batchBytes())) {
+      while (!batch.addPages(spilled.isEmpty() ? 2L * now.batchBytes() : now.partBytes())) {
         spill();
       }
     } finally {
@@ -495,9 +500,9 @@ public final class Checkpointer {
     if (!spilled.isEmpty() || !batch.rows().isEmpty()) {
       noteStored(batch.version());
     }
-    if (!spilled.isEmpty()) {
+    if (!spilled.isEmpty() || !batch.copies().direct().isEmpty()) {
       spill();
-      spilled.complete();
+      spilled.complete(batch.copies().direct(), options.partBytes(), meter::count);
     } else if (!batch.rows().isEmpty()) {
       store.write(batch.rows());
     }
@@ -539,7 +544,7 @@ public final class Checkpointer {
   /// twice its size, because a spilled batch is written twice.
   private boolean writeStrings() throws StoreException {
     if (batch.strings().hasWhole()) {
-      StoreBatch pieces = batch.strings().nextOfWhole(options.batchBytes());
+      StoreBatch pieces = batch.strings().nextOfWhole(options.partBytes());
       store.write(pieces);
       meter.count(pieces);
       return false;
@@ -608,6 +613,7 @@ public final class Checkpointer {
     batch.clear();
     flush();
     source.flushedUpTo(nextRedo);
+    staging.checkpointCompleted();
     CheckpointReport report = meter.report(nextRedo);
     long lasting = Math.max(0, report.entries() - 2 * meter.deletions());
     pace.completed(nextRedo - redoSequence(), report.bytes(), source.takeChanges(), lasting);

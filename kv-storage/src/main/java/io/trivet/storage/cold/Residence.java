@@ -523,7 +523,23 @@ public final class Residence {
     if (tables.length == 0) {
       return 0; // freed between the look at the slot and its lock
     }
-    SlotTable table = tables[random.nextInt(tables.length)];
+    int first = random.nextInt(tables.length);
+    long freed = 0;
+    for (int i = 0; i < tables.length && freed == 0; i++) {
+      freed =
+          evictFrom(
+              tables[(first + i) % tables.length], random, nowMs, samples, choice, inUseBytes);
+    }
+    return freed;
+  }
+
+  private long evictFrom(
+      SlotTable table,
+      RandomGenerator random,
+      long nowMs,
+      int samples,
+      Choice choice,
+      long inUseBytes) {
     if ((table.isBeingCheckpointed() && table.expanded().isEmpty()) || !choice.isIn(table)) {
       return 0;
     }

@@ -48,6 +48,7 @@ public final class Keyspace {
   private final NativePages nativePages = new NativePages(this);
   private final PageShare pageShare = new PageShare(this);
   private final PendingTransfers transfers = new PendingTransfers();
+  private final StagingBacklog stagingBacklog = new StagingBacklog();
   private final Departures departures = new Departures();
   private final KeptKeys kept = new KeptKeys();
   private final DroppedSlots droppedSlots = new DroppedSlots(this);
@@ -227,6 +228,11 @@ public final class Keyspace {
 
   public PendingTransfers transfers() {
     return transfers;
+  }
+
+  /// What staging has added since the last checkpoint.
+  public StagingBacklog stagingBacklog() {
+    return stagingBacklog;
   }
 
   public NativePages nativePages() {

@@ -75,12 +75,12 @@ public final class MergeJoin implements AutoCloseable {
     ValueChunk chunk =
         new ValueChunk(type, tree, ChunkCell.MEMBER_SEED, position, new ArrayList<>());
     CellSorter sorter = tree == 0 ? byMember : byScore;
-    if (!sorter.prepare()) {
+    if (isDone || !sorter.prepare()) {
       return chunk;
     }
     for (long bytes = 0; bytes < chunkBytes && sorter.peek() != null; ) {
       SourceCell first = sorter.poll();
-      bytes += first.cell().heapBytes();
+      bytes += first.cell().storedBytes();
       ChunkCell cell = tree == 0 ? combine(first) : first.cell();
       if (cell != null) {
         chunk.cells().add(cell);

@@ -19,6 +19,11 @@ import java.util.Arrays;
 /// Threads: one. Objects are used again after [#clear].
 public final class StoreBatch {
 
+  /// The size in which large values are written. Each write copies its batch to an array, and one
+  /// of 512 KiB is a humongous object in a small G1 heap: it starts a collection and grows the
+  /// heap.
+  public static final int PART_BYTES = 384 << 10;
+
   static final byte DELETE = 0;
   private static final byte PUT = 1;
   static final byte DELETE_RANGE = 15;

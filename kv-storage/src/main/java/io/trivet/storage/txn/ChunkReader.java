@@ -92,7 +92,7 @@ public final class ChunkReader {
     };
   }
 
-  /// The first of the cells `[from, to)`: at least one, and up to about `maxBytes` of heap.
+  /// The first of the cells `[from, to)`: at least one, and up to about `maxBytes`.
   ///
   /// @throws ColdMissException if pages must be loaded first
   public ValueChunk read(long from, long to, int maxBytes) {
@@ -140,7 +140,7 @@ public final class ChunkReader {
             cells.add(
                 new ChunkCell(
                     cell.key(), Bytes.of(cell.name()), Bytes.of(cell.payload()), cell.number()));
-            bytes[0] += cells.getLast().heapBytes();
+            bytes[0] += cells.getLast().storedBytes();
             return bytes[0] < maxBytes;
           });
     } catch (ColdMissException miss) {

@@ -154,6 +154,9 @@ public final class StagedValues {
   }
 
   private void addCells(Entry entry, ValueChunk chunk) {
+    txn.keyspace()
+        .stagingBacklog()
+        .add(chunk.cells().stream().mapToLong(ChunkCell::storedBytes).sum());
     if (chunk.position() == 0) {
       CollectionValue value = ChunkAppender.create(chunk, txn.keyspace().limits().pages());
       txn.changes().place(entry, value, KeyspaceTxn.NEVER);

@@ -448,6 +448,7 @@ public final class Evictor implements ReadRoom {
     if (Math.abs(nowMs - lookedMs) >= LOOK_MS) {
       lookedMs = nowMs;
       memory.look(usedBytes.getAsLong(), keyspace.heapBytes());
+      keyspace.stagingBacklog().memoryLimit(limitBytes());
     }
     collections.update(policy, nowMs);
   }

@@ -18,6 +18,7 @@ public record ChunkCell(long key, Bytes name, Bytes payload, long number) {
   public static final long MEMBER_SEED = Bytes.HASH.seed();
 
   private static final int OBJECT_BYTES = 96;
+  private static final int STORED_HEADER_BYTES = 16;
 
   /// The cell of a set's member, or with a score that of a sorted set's first tree.
   public static ChunkCell ofMember(Bytes member, double score) {
@@ -59,6 +60,12 @@ public record ChunkCell(long key, Bytes name, Bytes payload, long number) {
   /// Roughly its size on the heap.
   public long heapBytes() {
     return (long) OBJECT_BYTES + name.length() + payload.length();
+  }
+
+  /// Roughly its size in a page or a message. Chunks are measured by this, because their cells are
+  /// on the heap only briefly.
+  public long storedBytes() {
+    return (long) STORED_HEADER_BYTES + name.length() + payload.length();
   }
 
   /// The number of bytes that [#write] writes.

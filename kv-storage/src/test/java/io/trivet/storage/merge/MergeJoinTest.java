@@ -70,6 +70,8 @@ final class MergeJoinTest {
       assertThat(ChunkAppender.continues(value.paged(), chunk)).isTrue();
       ChunkAppender.append(value, chunk);
     }
+    assertThat(join.next().cells()).isEmpty();
+    assertThat(join.isDone()).isTrue();
     return (ZSetValue) value;
   }
 }

@@ -10,7 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Lets a branch stage its next chunk only when that will not make other clients' writes wait: the
-/// standbys keep up, the WAL has room, and memory has more room than a client needs.
+/// standbys and checkpoints keep up, the WAL has room, and memory has more room than a client
+/// needs.
 ///
 /// Threads: the shard's. The time limit of the step bounds each wait.
 final class StagingThrottle {
@@ -21,6 +22,12 @@ final class StagingThrottle {
   private static final int HEADROOM_DIVISOR = 16;
 
   private static final long MAX_HEADROOM_BYTES = 1L << 30;
+
+  /// A checkpoint can outlast the time limit of a step, so it only delays each chunk by so many
+  /// polls.
+  private static final int CHECKPOINT_POLLS = 100;
+
+  private static final long CHECKPOINT_POLL_MS = 10;
 
   private final KeyspaceBranches branches;
   private final BooleanSupplier isReleased;
@@ -36,11 +43,22 @@ final class StagingThrottle {
   /// Calls one of the two, unless the branch is released first.
   void await(Runnable ready, Consumer<Refusal> refused) {
     if (!branches.reservations.coversShard() || !ChunkLimits.isCache(branches.server)) {
-      awaitMemory(ready, refused);
+      awaitCheckpoint(CHECKPOINT_POLLS, () -> awaitMemory(ready, refused));
     } else if (branches.services.memoryRoom().isFor(0, false)) {
       awaitLog(ready, refused);
     } else { // nothing can be evicted, and all other writes would wait too
       refused.accept(KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY));
+    }
+  }
+
+  private void awaitCheckpoint(int polls, Runnable next) {
+    if (isReleased.getAsBoolean()) {
+      return;
+    }
+    if (polls > 0 && branches.runner.txn().keyspace().stagingBacklog().isFull()) {
+      schedule(() -> awaitCheckpoint(polls - 1, next), CHECKPOINT_POLL_MS);
+    } else {
+      next.run();
     }
   }
 
@@ -77,12 +95,11 @@ final class StagingThrottle {
       awaitedSequence = branches.services.endOfLog();
       ready.run();
     } else {
-      var _ =
-          branches
-              .site
-              .loop()
-              .schedule(
-                  RootTask.of(() -> awaitLog(ready, refused)), POLL_MS, TimeUnit.MILLISECONDS);
+      schedule(() -> awaitLog(ready, refused), POLL_MS);
     }
+  }
+
+  private void schedule(Runnable task, long delayMs) {
+    var _ = branches.site.loop().schedule(RootTask.of(task), delayMs, TimeUnit.MILLISECONDS);
   }
 }

@@ -24,6 +24,7 @@ import io.trivet.storage.value.ValueChunk;
 import io.trivet.storage.value.ValueType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,7 @@ final class Chunking {
   private final ChunkedCommand command;
   private final Operation.Run run;
   private final int chunkBytes;
+  private final int mergesPerRound;
   private final int builder;
   private final List<SourceInfo> sources = new ArrayList<>();
 
@@ -62,12 +64,14 @@ final class Chunking {
   /// The source that has all members of the result; null if any may add some.
   private @Nullable Integer superset;
 
-  private Chunking(Planner planner, Call call, ChunkedCommand command, int chunkBytes) {
+  private Chunking(Planner planner, Call call, ChunkedCommand command, ChunkLimits limits) {
     this.planner = planner;
     this.call = call;
     this.command = command;
     this.run = new Operation.Run(call.databaseIndex(), call.spec().name(), call.request());
-    this.chunkBytes = chunkBytes;
+    this.chunkBytes = limits.chunkBytes();
+    this.mergesPerRound =
+        command.output() instanceof ChunkedCommand.Members ? 1 : limits.mergesPerRound();
     this.builder =
         command.output() instanceof Store store
             ? planner.ranges().shardOf(store.target().key())
@@ -93,7 +97,7 @@ final class Chunking {
     } else if (planner.isInOneShard(call)) {
       return null;
     }
-    return new Chunking(planner, call, command, limits.chunkBytes()).describe();
+    return new Chunking(planner, call, command, limits).describe();
   }
 
   private static boolean hasPatterns(Call call) {
@@ -108,7 +112,7 @@ final class Chunking {
       return null;
     }
     elements.forEach(element -> LongWords.requireElement(element.length()));
-    Chunking chunking = new Chunking(planner, call, command, limits.chunkBytes());
+    Chunking chunking = new Chunking(planner, call, command, limits);
     List<Claim> claims =
         List.of(
             new Claim.Shard(false),
@@ -127,7 +131,7 @@ final class Chunking {
     List<ChunkCell> cells = new ArrayList<>();
     for (long bytes = 0; bytes < chunkBytes && from + cells.size() < elements.size(); ) {
       cells.add(ChunkCell.ofListElement(elements.get(from + cells.size())));
-      bytes += cells.getLast().heapBytes();
+      bytes += cells.getLast().storedBytes();
     }
     Bytes chunk = new ValueChunk(ValueType.LIST, 0, 0, from, cells).encode();
     return chunkRound(
@@ -261,11 +265,11 @@ final class Chunking {
   ///   rounds count as ordinary ones
   private Plan merge(ChunkedCommand.@Nullable MemberReply members, boolean hasMembers) {
     return new Plan.Round(
-        List.of(part(builder, new ChunkOperation.Merge())),
+        Collections.nCopies(mergesPerRound, part(builder, new ChunkOperation.Merge())),
         false,
         !hasMembers,
         results -> {
-          Plan.Result result = results.getFirst();
+          Plan.Result result = results.getLast();
           if (members != null && !result.exported().isEmpty()) {
             ValueChunk chunk = ValueChunk.decode(result.exported());
             chunk

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.server.crossshard.protocol.RequestMemory;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.reply.ErrorText;
+import io.trivet.storage.keyspace.StagingBacklog;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commands whose values travel in chunks of a few elements (ADR 0115).
 final class ChunkingTest {
-  private static final int CHUNK_BYTES = 300;
+  private static final int CHUNK_BYTES = 60;
 
   private static final String COMMANDS =
       """
@@ -208,6 +209,25 @@ final class ChunkingTest {
       assertThat(rename.text()).isEqualTo("+OK");
       assertThat(cluster.clock.wallMs() - startedMs).isGreaterThan(30_000);
       assertThat(cluster.local("LRANGE {b}new 0 -1")).isEqualTo(elements);
+    }
+  }
+
+  @Test
+  void aCheckpointThatIsBehindSlowsATransferButDoesNotFailIt() {
+    try (ThreeShards cluster = cluster()) {
+      StagingBacklog backlog = cluster.ownerOf("{b}").node.keyspace().stagingBacklog();
+      backlog.memoryLimit(32 << 20);
+      backlog.add(8 << 20);
+      long startedMs = cluster.clock.wallMs();
+
+      ThreeShards.Started rename = cluster.start(2, "RENAME {a}list {b}new");
+      while (rename.answer == null) {
+        cluster.settle();
+        cluster.clock.advanceMs(10);
+      }
+
+      assertThat(rename.text()).isEqualTo("+OK");
+      assertThat(cluster.clock.wallMs() - startedMs).isGreaterThan(20_000);
     }
   }
 
