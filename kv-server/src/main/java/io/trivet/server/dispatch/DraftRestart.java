@@ -1,5 +1,6 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.command.ChunkLimits;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.ScriptRunner;
@@ -21,6 +22,11 @@ final class DraftRestart {
         && keyspace.allowsFormat4()
         && WorkerExecution.isRepeatable(session, spec)
         && CrossShardRules.mayRestartInOwnShard(session);
+  }
+
+  /// The limit of a request's load. Beyond the memory limit, all other clients would have to wait.
+  static long maxLoadBytes(Session session, boolean mayRestart) {
+    return mayRestart ? ChunkLimits.memoryBytes(session.server()) : Long.MAX_VALUE;
   }
 
   /// Whether a load has failed for lack of memory.

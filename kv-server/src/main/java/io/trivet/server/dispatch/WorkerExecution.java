@@ -337,9 +337,10 @@ final class WorkerExecution {
         reads.end();
         return null;
       }
-      IOException failure = awaitEnd(done -> services.coldLoader().load(miss.keys(), done));
-      if (DraftRestart.lacksMemory(failure)
-          && DraftRestart.isPossible(job.client.session(), job.spec, runner.txn().keyspace())) {
+      boolean mayRestart = DraftRestart.isPossible(job.client.session(), job.spec, runner.txn().keyspace());
+      long maxBytes = DraftRestart.maxLoadBytes(job.client.session(), mayRestart);
+      IOException failure = awaitEnd(done -> services.coldLoader().load(miss.keys(), maxBytes, done));
+      if (mayRestart && DraftRestart.lacksMemory(failure)) {
         reads.end();
         needsOtherShard = true;
         var _ = awaitEnd(done -> services.memoryRoom().await(0, false, done));

@@ -21,10 +21,10 @@ public final class ColdLoadQueue implements ColdLoader {
     /// Begins a load, whose completion may come on any thread, also before this returns.
     ///
     /// @return false, without a completion to come, while it has other loads and takes no more
-    boolean load(List<ColdKey> keys, Completion completion);
+    boolean load(List<ColdKey> keys, long maxBytes, Completion completion);
   }
 
-  private record Waiting(List<ColdKey> keys, Completion completion) {}
+  private record Waiting(List<ColdKey> keys, long maxBytes, Completion completion) {}
 
   /// A key's objects in the miss, the load and [ColdReads].
   private static final int KEY_BYTES = 200;
@@ -51,12 +51,11 @@ public final class ColdLoadQueue implements ColdLoader {
   }
 
   @Override
-  public void load(List<ColdKey> keys, Completion completion) {
+  public void load(List<ColdKey> keys, long maxBytes, Completion completion) {
     RequestBudget.Account account = budget.newAccount();
     account.hold(heapBytes(keys));
     Waiting load =
-        new Waiting(
-            keys,
+        new Waiting(keys, maxBytes,
             failure -> {
               account.hold(0);
               completion.done(failure);
@@ -93,7 +92,7 @@ public final class ColdLoadQueue implements ColdLoader {
 
   private boolean offer(Waiting load) {
     return reader.load(
-        load.keys,
+        load.keys, load.maxBytes,
         failure -> {
           load.completion.done(failure);
           offerWaiting();

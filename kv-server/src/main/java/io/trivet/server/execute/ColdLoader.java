@@ -19,5 +19,10 @@ public interface ColdLoader {
   }
 
   /// Loads the keys, or the knowledge that they are absent; `completion` hears of it in any case.
-  void load(List<ColdKey> keys, Completion completion);
+  default void load(List<ColdKey> keys, Completion completion) {
+    load(keys, Long.MAX_VALUE, completion);
+  }
+
+  /// The same, but it fails for lack of memory once the values exceed `maxBytes`.
+  void load(List<ColdKey> keys, long maxBytes, Completion completion);
 }

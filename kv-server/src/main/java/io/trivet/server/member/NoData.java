@@ -62,7 +62,7 @@ final class NoData implements NodeData, StorageFacts, SaveControl, DebugControl 
 
   @Override
   public ColdLoader coldLoader() {
-    return (keys, completion) -> completion.done(null);
+    return (_, _, completion) -> completion.done(null);
   }
 
   @Override

@@ -111,7 +111,7 @@ record MemberDirectory(
 
   @Override
   public ColdLoadQueue.Reader coldReader(Storage storage) {
-    return (keys, completion) -> storage.coldReader().load(keys, completion::done);
+    return (keys, maxBytes, completion) -> storage.coldReader().load(keys, maxBytes, completion::done);
   }
 
   @Override

@@ -20,7 +20,7 @@ final class ColdLoadQueueTest {
   /// Its reader takes one load, and once it is closed fails each at once.
   private final ColdLoadQueue queue =
       new ColdLoadQueue(
-          (_, completion) -> {
+          (_, _, completion) -> {
             if (isClosed) {
               completion.done(new IOException("closed"));
               return true;

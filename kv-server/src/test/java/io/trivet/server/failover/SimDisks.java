@@ -144,7 +144,7 @@ final class SimDisks implements MemberDisks {
   /// {@inheritDoc} A worker would block until they are read, so it reads them itself.
   @Override
   public ColdLoadQueue.Reader coldReader(Storage opened) {
-    return (keys, completion) -> {
+    return (keys, _, completion) -> {
       Executor reader = run.isOn(runtime.workerThread) ? Runnable::run : runtime.readerThread;
       reader.execute(() -> completion.done(load(keys)));
       return true;

@@ -130,7 +130,7 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
   }
 
   @Override
-  public boolean load(List<ColdKey> keys, ColdLoader.Completion completion) {
+  public boolean load(List<ColdKey> keys, long maxBytes, ColdLoader.Completion completion) {
     Load load = new Load(keys, completion);
     synchronized (this) {
       if (isHeld) {

@@ -1,5 +1,6 @@
 package io.trivet.storage.cold;
 
+import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreException;
@@ -39,7 +40,11 @@ final class ColdLoad implements ReadPool.Task {
   /// What a page counts as: its reader does not tell.
   private static final int PAGE_BYTES = 8 << 10;
 
+  /// No further read begins while so much is being read, judging by the largest value so far.
+  private static final long MAX_READING_BYTES = 4 << 20;
+
   private final Source source;
+  private final long maxBytes;
   private final Runnable onBegin;
   private final ColdReader.Completion completion;
 
@@ -52,6 +57,10 @@ final class ColdLoad implements ReadPool.Task {
   private boolean hasBegun;
   private long unseenBytes;
   private long guessedBytes;
+  private long loadedBytes;
+  private long largestBytes;
+  private int reading;
+  private int waitingForMemory;
   private @Nullable StoreException failure;
 
   /// What all requests to one reader use.
@@ -69,9 +78,11 @@ final class ColdLoad implements ReadPool.Task {
       LongAdder loadedKeys) {}
 
   /// @param keys at least one; guesses come last
+  /// @param maxBytes see [ColdReader#load(List, long, ColdReader.Completion)]
   /// @param onBegin is told once that the request has left the queue
-  ColdLoad(Source source, List<ColdKey> keys, Runnable onBegin, ColdReader.Completion completion) {
+  ColdLoad(Source source, List<ColdKey> keys, long maxBytes, Runnable onBegin, ColdReader.Completion completion) {
     this.source = source;
+    this.maxBytes = maxBytes;
     this.onBegin = onBegin;
     this.completion = completion;
     this.unread = new ArrayDeque<>(keys);
@@ -141,8 +152,11 @@ final class ColdLoad implements ReadPool.Task {
     return isWaiting() ? null : unread.poll();
   }
 
+  /// Whoever ends the wait queues the next turn.
   private boolean isWaiting() {
-    return share != null && share.isWaiting();
+    return waitingForMemory > 0
+        || reading * largestBytes >= MAX_READING_BYTES
+        || (share != null && share.isWaiting());
   }
 
   /// Has up to `most` turns queued, one for each unread key, if at least `leastKeys` are unread.
@@ -223,9 +237,10 @@ final class ColdLoad implements ReadPool.Task {
       return null;
     }
     source.loadedKeys.increment();
+    addReading(1);
     try {
-      if (!key.isGuess() && hasReadMuch()) {
-        source.room.goOn();
+      if (!key.isGuess()) {
+        awaitMemory();
       }
       if (key.blocks().isEmpty()) {
         count(key, entries.loadEntry(key, source.clock.wallMs()));
@@ -236,20 +251,39 @@ final class ColdLoad implements ReadPool.Task {
       return null;
     } catch (StoreException e) {
       return e;
+    } finally {
+      addReading(-1);
     }
+  }
+
+  private synchronized void addReading(int count) {
+    reading += count;
   }
 
   private synchronized boolean isWanted(ColdKey key) {
     return failure == null && (!key.isGuess() || guessedBytes < GUESSED_BYTES);
   }
 
-  /// Whether so much was read since this was last true that memory may have to make room.
-  private synchronized boolean hasReadMuch() {
-    boolean isMuch = unseenBytes >= ReadRoom.Part.BYTES_AT_ONCE;
-    if (isMuch) {
+  /// Lets eviction catch up after each megabyte. No other turn begins a read meanwhile.
+  private void awaitMemory() throws StoreException {
+    synchronized (this) {
+      if (loadedBytes - largestBytes > maxBytes) {
+        throw new StoreException(
+            "keys exceed the limit of their load", new MemoryFullException(loadedBytes));
+      }
+      if (unseenBytes < ReadRoom.Part.BYTES_AT_ONCE) {
+        return;
+      }
       unseenBytes = 0;
+      waitingForMemory++;
     }
-    return isMuch;
+    try {
+      source.room.goOn();
+    } finally {
+      synchronized (this) {
+        waitingForMemory--;
+      }
+    }
   }
 
   private synchronized void count(ColdKey key, long bytes) {
@@ -257,6 +291,8 @@ final class ColdLoad implements ReadPool.Task {
       guessedBytes += bytes;
     } else if (share != null) {
       unseenBytes += bytes;
+      loadedBytes += bytes;
+      largestBytes = Math.max(largestBytes, bytes);
       share.add(bytes);
     }
   }

@@ -94,6 +94,14 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
   /// @return false, without a completion to come, if too much is waiting: try again when a load is
   ///   done
   public boolean load(List<ColdKey> keys, Completion completion) {
+    return load(keys, Long.MAX_VALUE, completion);
+  }
+
+  /// The same for a request that can also use its keys a few at a time.
+  ///
+  /// @param maxBytes once the values other than the largest exceed this, the rest is not read, and
+  ///   the load fails with a [MemoryFullException] as its cause
+  public boolean load(List<ColdKey> keys, long maxBytes, Completion completion) {
     int count = keys.size();
     if (count == 0) {
       completion.done(null);
@@ -110,7 +118,7 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
           durations.accept(clock.monotonicNs() - queuedNs);
           completion.done(failure);
         };
-    if (!pool.offer(new ColdLoad(source, keys, dequeue, measured))) {
+    if (!pool.offer(new ColdLoad(source, keys, maxBytes, dequeue, measured))) {
       dequeue.run();
       completion.done(ColdLoad.closing());
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.crossshard.branch;
 
+import io.trivet.server.command.ChunkLimits;
 import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.Outcome;
 import io.trivet.server.crossshard.protocol.Refusal;
@@ -53,6 +54,11 @@ final class BranchTask {
 
     /// Makes the next ones smaller if this miss names too many values; returns whether it did.
     default boolean divideFor(ColdMissException miss) {
+      return false;
+    }
+
+    /// Whether [#divide] would succeed.
+    default boolean isDivisible() {
       return false;
     }
 
@@ -219,7 +225,8 @@ final class BranchTask {
       reads.end();
       start();
     } else {
-      branches.services.coldLoader().load(miss.keys(), this::waited);
+      long maxBytes = work.isDivisible() ? ChunkLimits.memoryBytes(branches.server) / 2 : Long.MAX_VALUE;
+      branches.services.coldLoader().load(miss.keys(), maxBytes, this::waited);
     }
   }
 

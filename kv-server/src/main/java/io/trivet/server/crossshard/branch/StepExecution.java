@@ -140,6 +140,11 @@ final class StepExecution implements BranchTask.Work {
   }
 
   @Override
+  public boolean isDivisible() {
+    return unadopted.isEmpty() && consecutiveRuns().size() > 1;
+  }
+
+  @Override
   public boolean divide() {
     return limitRuns(1);
   }

@@ -133,7 +133,7 @@ final class ShardFixture implements ShardLog, AgentScheduler {
         branch.batches().advance();
         return;
       } catch (ColdMissException miss) {
-        node.disk().load(miss.keys(), _ -> {});
+        node.disk().load(miss.keys(), Long.MAX_VALUE, _ -> {});
       }
     }
   }
