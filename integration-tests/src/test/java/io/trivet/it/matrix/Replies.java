@@ -76,12 +76,17 @@ final class Replies {
       return scenario.server() == Server.DISK_FULL
           && (!command.needsNoDisk() || scenario.context() == Context.FUNCTION);
     }
-    if (OVER_LIMIT.matcher(reply.text()).find()) {
+    if (isOverLimit(reply)) {
       // The table of LCS grows with the product of both lengths.
       return scenario.exceedsMemory()
           || (command.name().equals("lcs") && scenario.data() != Data.SMALL);
     }
     return scenario.event().stopsNode() && UNAVAILABLE.matcher(reply.text()).find();
+  }
+
+  /// Whether a size limit or a lack of memory has refused the call.
+  static boolean isOverLimit(WireReply reply) {
+    return reply.isError() && OVER_LIMIT.matcher(reply.text()).find();
   }
 
   /// Whether the server does not know if the call took effect.

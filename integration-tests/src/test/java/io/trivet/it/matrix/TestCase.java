@@ -292,7 +292,15 @@ final class TestCase implements AutoCloseable {
   }
 
   private boolean isExcused(WireReply reply) {
-    return Replies.isExcused(scenario, command, reply);
+    return Replies.isExcused(scenario, command, reply)
+        || (addsTooMuch() && Replies.isOverLimit(reply));
+  }
+
+  /// One transaction may add half of `maxmemory`. Copies of many keys exceed that.
+  private boolean addsTooMuch() {
+    return scenario.data() == Data.MANY_KEYS
+        && scenario.context().isAtomic()
+        && calls().stream().filter(call -> !call.destinations().isEmpty()).count() > 1;
   }
 
   private Wire connect() throws IOException {
