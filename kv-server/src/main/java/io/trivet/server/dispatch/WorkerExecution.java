@@ -337,9 +337,11 @@ final class WorkerExecution {
         reads.end();
         return null;
       }
-      boolean mayRestart = DraftRestart.isPossible(job.client.session(), job.spec, runner.txn().keyspace());
+      boolean mayRestart =
+          DraftRestart.isPossible(job.client.session(), job.spec, runner.txn().keyspace());
       long maxBytes = DraftRestart.maxLoadBytes(job.client.session(), mayRestart);
-      IOException failure = awaitEnd(done -> services.coldLoader().load(miss.keys(), maxBytes, done));
+      IOException failure =
+          awaitEnd(done -> services.coldLoader().load(miss.keys(), maxBytes, done));
       if (mayRestart && DraftRestart.lacksMemory(failure)) {
         reads.end();
         needsOtherShard = true;

@@ -55,7 +55,9 @@ public final class ColdLoadQueue implements ColdLoader {
     RequestBudget.Account account = budget.newAccount();
     account.hold(heapBytes(keys));
     Waiting load =
-        new Waiting(keys, maxBytes,
+        new Waiting(
+            keys,
+            maxBytes,
             failure -> {
               account.hold(0);
               completion.done(failure);
@@ -92,7 +94,8 @@ public final class ColdLoadQueue implements ColdLoader {
 
   private boolean offer(Waiting load) {
     return reader.load(
-        load.keys, load.maxBytes,
+        load.keys,
+        load.maxBytes,
         failure -> {
           load.completion.done(failure);
           offerWaiting();

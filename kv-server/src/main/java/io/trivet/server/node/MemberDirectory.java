@@ -111,7 +111,8 @@ record MemberDirectory(
 
   @Override
   public ColdLoadQueue.Reader coldReader(Storage storage) {
-    return (keys, maxBytes, completion) -> storage.coldReader().load(keys, maxBytes, completion::done);
+    return (keys, maxBytes, completion) ->
+        storage.coldReader().load(keys, maxBytes, completion::done);
   }
 
   @Override

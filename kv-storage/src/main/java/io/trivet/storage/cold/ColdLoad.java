@@ -1,7 +1,7 @@
 package io.trivet.storage.cold;
 
-import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
@@ -80,7 +80,12 @@ final class ColdLoad implements ReadPool.Task {
   /// @param keys at least one; guesses come last
   /// @param maxBytes see [ColdReader#load(List, long, ColdReader.Completion)]
   /// @param onBegin is told once that the request has left the queue
-  ColdLoad(Source source, List<ColdKey> keys, long maxBytes, Runnable onBegin, ColdReader.Completion completion) {
+  ColdLoad(
+      Source source,
+      List<ColdKey> keys,
+      long maxBytes,
+      Runnable onBegin,
+      ColdReader.Completion completion) {
     this.source = source;
     this.maxBytes = maxBytes;
     this.onBegin = onBegin;

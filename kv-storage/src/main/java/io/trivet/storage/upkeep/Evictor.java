@@ -93,6 +93,9 @@ public final class Evictor implements ReadRoom {
   /// The same of large strings.
   private final LongAdder readStringBytes = new LongAdder();
 
+  /// Calls of [#goOn]: a request is still loading keys, which can be evicted once it has run.
+  private final LongAdder loadSteps = new LongAdder();
+
   private final Lock largeReads = new ReentrantLock();
 
   private volatile Partitions partitions = Partitions.ONE;
@@ -105,7 +108,11 @@ public final class Evictor implements ReadRoom {
   private long hopeMs = UNKNOWN;
   private boolean isSparing = true;
   private long lookedMs;
-  private long seenPageReads;
+  private long seenReads;
+
+  /// Whether a load has been refused since something was last evicted.
+  private boolean hasRefusedLoad;
+
   private long seenGoneKeys;
   private long evictingUntilMs;
   private long lastStepMs;
@@ -342,6 +349,7 @@ public final class Evictor implements ReadRoom {
   /// {@inheritDoc} They may be more than the operator allows, but not more than the machine has.
   @Override
   public void goOn() throws StoreException {
+    loadSteps.increment();
     if (!hasRoom(0, true, READ_SLACK_SHIFT, 0) && !awaitRoomToRead(false)) {
       throw new StoreException("keys do not fit into memory together", new MemoryFullException(0));
     }
@@ -383,12 +391,13 @@ public final class Evictor implements ReadRoom {
     boolean isShort = isShort();
     if (count > 0 || goneMs == UNKNOWN || nowMs < goneMs || !isShort) {
       goneMs = nowMs;
+      hasRefusedLoad = false;
     }
-    long pageReads = keyspace.pageReads(); // they can go when their command has run
-    if (isCheckpointing || goneMs == nowMs || pageReads != seenPageReads) {
+    long reads = keyspace.pageReads() + loadSteps.sum(); // evictable once their command has run
+    if (isCheckpointing || goneMs == nowMs || reads != seenReads || refusesLoads(nowMs)) {
       hopeMs = nowMs;
     }
-    seenPageReads = pageReads;
+    seenReads = reads;
     isSparing = nowMs - goneMs < SPARING_MS && (isSparing || !isShort);
     long stuckMs = nowMs - hopeMs;
     boolean isStuck = keyspace.isVolatile() ? !keyspace.hasFlushedKeys() : stuckMs >= PATIENCE_MS;
@@ -396,6 +405,20 @@ public final class Evictor implements ReadRoom {
         isStuck,
         wait -> !wait.isPatient() || stuckMs >= READ_PATIENCE_MS || keyspace.dirtyEntries() == 0);
     return count >= ENTRIES_AT_ONCE;
+  }
+
+  /// When nothing can be evicted, the requests that have loaded a part of their keys are refused
+  /// first. That frees those keys, so the other waits get one more period.
+  private boolean refusesLoads(long nowMs) {
+    if (hasRefusedLoad || nowMs - hopeMs < PATIENCE_MS) {
+      return false;
+    }
+    long endedBefore = waits.ended();
+    waits.settle(
+        (_, _) -> false,
+        wait -> wait.isRead() && wait.bytes() == 0 && !wait.isPatient() && !wait.isReplay());
+    hasRefusedLoad = waits.ended() > endedBefore;
+    return hasRefusedLoad;
   }
 
   /// Tells those who wait how it is now.

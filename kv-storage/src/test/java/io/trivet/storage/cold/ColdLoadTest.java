@@ -1,18 +1,18 @@
 package io.trivet.storage.cold;
 
-import io.trivet.storage.memory.MemoryFullException;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -48,8 +48,7 @@ final class ColdLoadTest {
         ReadPool pool = new ReadPool("test-read", node.clock)) {
       WaitingRoom room = new WaitingRoom();
       ColdLoad.Source source = source(node, pool, new RunningReads(), room);
-      List<ColdKey> keys =
-          coldStrings(node);
+      List<ColdKey> keys = coldStrings(node);
       List<StoreException> outcomes = new ArrayList<>();
       ColdLoad load = new ColdLoad(source, keys, Long.MAX_VALUE, () -> {}, outcomes::add);
       List<Long> readDuringWaits = new ArrayList<>();
@@ -85,13 +84,15 @@ final class ColdLoadTest {
 
   /// Twelve of 200 KB each.
   private static List<ColdKey> coldStrings(SimCheckpoint node) throws IOException {
-      List<Bytes> names = IntStream.range(0, 12).mapToObj(i -> Bytes.utf8("key" + i)).toList();
-      for (Bytes name : names) {
-        node.set(name.toString(), "v".repeat(200_000));
-        node.checkpoint();
-      }
-      node.evictAll();
-return names.stream().map(key -> node.residence.coldKey(0, Slot.of(key.array()), key, true)).toList();
+    List<Bytes> names = IntStream.range(0, 12).mapToObj(i -> Bytes.utf8("key" + i)).toList();
+    for (Bytes name : names) {
+      node.set(name.toString(), "v".repeat(200_000));
+      node.checkpoint();
+    }
+    node.evictAll();
+    return names.stream()
+        .map(key -> node.residence.coldKey(0, Slot.of(key.array()), key, true))
+        .toList();
   }
 
   private static ColdLoad.Source source(

@@ -24,6 +24,7 @@ final class MemoryWaitTimeoutTest {
   private final List<String> ended = new ArrayList<>();
   private long pinnedBytes = MAX_BYTES * 3 / 4;
   private long nowMs;
+  private boolean isCheckpointing = true;
   private Runnable whileWaiting = () -> {};
   private final Evictor evictor =
       new Evictor(
@@ -32,7 +33,7 @@ final class MemoryWaitTimeoutTest {
           MAX_BYTES,
           MemoryBudget.unlimited().share(),
           () -> whileWaiting.run(),
-          () -> true);
+          () -> isCheckpointing);
 
   MemoryWaitTimeoutTest() throws IOException {}
 
@@ -88,6 +89,42 @@ final class MemoryWaitTimeoutTest {
     assertThatThrownBy(() -> evictor.take(MAX_BYTES, false))
         .hasCauseInstanceOf(MemoryFullException.class);
     assertThat(nowMs).isEqualTo(10_000 + STEP_MS);
+  }
+
+  @Test
+  void aWriteOutwaitsARequestThatLoadsManyKeys() throws IOException {
+    isCheckpointing = false;
+    pinnedBytes = 2 * MAX_BYTES;
+    await("small", 100);
+
+    for (int i = 0; i < 3; i++) {
+      evictor.goOn();
+      step();
+      assertThat(evictor.isFull()).isFalse();
+    }
+    pinnedBytes = 0;
+    step();
+
+    assertThat(ended).containsExactly("small served at 15000");
+  }
+
+  @Test
+  void aReadThatPinsTooMuchIsRefusedBeforeTheWritesOfOthers() {
+    isCheckpointing = false;
+    pinnedBytes = 2 * MAX_BYTES;
+    await("small", 100);
+    whileWaiting =
+        () -> {
+          step();
+          step();
+        };
+
+    assertThat(evictor.awaitRoomToRead(false)).isFalse();
+    assertThat(ended).isEmpty();
+    assertThat(evictor.isFull()).isFalse();
+
+    assertThat(evictor.awaitRoomToRead(false)).isFalse();
+    assertThat(ended).as("the refusal has freed nothing").containsExactly("small refused at 10000");
   }
 
   private void await(String name, long bytes) {

@@ -225,7 +225,8 @@ final class BranchTask {
       reads.end();
       start();
     } else {
-      long maxBytes = work.isDivisible() ? ChunkLimits.memoryBytes(branches.server) / 2 : Long.MAX_VALUE;
+      long maxBytes =
+          work.isDivisible() ? ChunkLimits.memoryBytes(branches.server) / 2 : Long.MAX_VALUE;
       branches.services.coldLoader().load(miss.keys(), maxBytes, this::waited);
     }
   }
