@@ -23,7 +23,7 @@ final class PeerFormatsTest {
           Map.entry("raft.peer.HandshakeMessage", 4),
           Map.entry("raft.jraft.RpcMessageType", 16),
           Map.entry("raft.jraft.JoinRequest", 7),
-          Map.entry("server.crossshard.protocol.TransactionMessage", 13),
+          Map.entry("server.crossshard.protocol.TransactionMessage", 14),
           Map.entry("server.crossshard.protocol.TransactionRecord", 3),
           Map.entry("server.crossshard.protocol.Refusal", 8),
           Map.entry("server.replication.LinkMessage", 21),

@@ -110,6 +110,37 @@ final class StagedResultsTest {
   }
 
   @Test
+  void aStreamAndTheSourcesOfBitOpMayExceedMemory(@TempDir Path root) throws IOException {
+    try (ProcessCluster node = new ProcessCluster(root).options("--maxmemory=5mb")) {
+      node.launchSingle(1);
+      node.awaitAnswer(1);
+      try (Wire wire = node.connect(1)) {
+        for (int i = 1; i <= 300; i++) {
+          call(wire, "XADD old %1$d f %1$030000d".formatted(i));
+        }
+        call(wire, "XGROUP CREATE old g 0");
+        wire.call("XREADGROUP GROUP g c COUNT 2 STREAMS old >".split(" "));
+        StringBuilder bitOp = new StringBuilder("BITOP OR bits");
+        for (int i = 0; i < 12; i++) {
+          call(wire, "SETBIT b%d %d 1".formatted(i, 9_000_000 + i));
+          bitOp.append(" b").append(i);
+        }
+        assertThat(call(wire, bitOp.toString())).isEqualTo("1125002");
+        String script =
+            "redis.call('RENAME', KEYS[1], KEYS[2]) return redis.call('XDEL', KEYS[2], 9)";
+        assertThat(wire.call("EVAL", script, "2", "old", "new").text()).isEqualTo("1");
+      }
+      node.kill(1);
+      node.launchSingle(1);
+
+      assertThat(node.served(1, "BITCOUNT", "bits").text()).isEqualTo("12");
+      assertThat(node.served(1, "XDEL", "new", "9", "10", "300").text()).isEqualTo("2");
+      assertThat(node.served(1, "XLEN", "new").text()).isEqualTo("297");
+      assertThat(node.served(1, "XACK", "new", "g", "1", "2", "3").text()).isEqualTo("2");
+    }
+  }
+
+  @Test
   void aFullCacheMakesRoomForARequestThatUsesTheWholeKeyspace(@TempDir Path root)
       throws IOException {
     try (ProcessCluster node =

@@ -25,6 +25,9 @@ final class Backpressure {
   /// After which a publisher that is ahead of its messages tries again.
   private static final int DELIVERY_MS = 1;
 
+  /// Each client may add a request of this size to full memory, once it has loaded values for it.
+  private static final int SMALL_BYTES = 16 << 10;
+
   private final ExecutionServices services;
   private final ColdWaits coldWaits;
 
@@ -80,6 +83,9 @@ final class Backpressure {
     if (services.memoryRoom().isFor(bytes, true)) {
       unseenBytes = 0;
       return false;
+    }
+    if (bytes <= SMALL_BYTES && coldWaits.keepsValues(client)) {
+      return false; // those may be what fills memory
     }
     boolean isCollection = mayGrowCollections(session, spec);
     if (!isCollection && services.memoryRoom().isFor(bytes, false)) {

@@ -113,6 +113,12 @@ final class ColdWaits {
     return wait != null && wait.reads.keepsManyPages();
   }
 
+  /// [ColdReads#keepsValues] of the request that the client gives now.
+  boolean keepsValues(Client client) {
+    Wait wait = waits.isEmpty() ? null : waits.get(client);
+    return wait != null && wait.reads.keepsValues();
+  }
+
   /// Whether the request that the client gives now misses too many pages for an event loop.
   boolean needsWorker(Client client) {
     Wait wait = waits.isEmpty() ? null : waits.get(client);

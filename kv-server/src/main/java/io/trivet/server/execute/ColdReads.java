@@ -72,6 +72,11 @@ public final class ColdReads {
     return pages > MANY_PAGES && !reads.isEmpty();
   }
 
+  /// Whether it keeps whole values, which may be large strings.
+  public boolean keepsValues() {
+    return reads.stream().anyMatch(key -> key.withValue() && key.blocks().isEmpty());
+  }
+
   /// Whether the command had better read its pages itself, in a lasting transaction.
   ///
   /// @param patience the factor by which the usual limits are raised

@@ -24,6 +24,10 @@ public final class Reservation {
   State state = State.WAITING;
   int unavailableShard = NO_SHARD;
   boolean allowsScans;
+
+  /// Its place in the order of arrival, from 1 on; 0 if it was restored.
+  long arrival;
+
   private final Reservations table;
 
   Reservation(

@@ -5,6 +5,7 @@ import io.trivet.storage.key.KeyHash;
 import io.trivet.storage.reservation.Reservation.State;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// the command has run again, but neither other commands nor other admissions.
 ///
 /// A waiting scan keeps all later writers out, so a reservation that lasts long can [let scans
-/// pass][Reservation#allowScans].
+/// pass][Reservation#allowScans]. An admission to the whole shard keeps nobody out while it waits
+/// for such an earlier reservation.
 ///
 /// A grant takes no slot lock. A transaction that looked at a key earlier may still change it, but
 /// it does so under the key's slot lock, which the holder takes for each of its own accesses.
@@ -38,6 +40,10 @@ public final class Reservations {
   private final Set<Reservation> queue = new LinkedHashSet<>();
   private final Group granted = new Group();
   private Group waiting = new Group();
+  private long arrivals;
+
+  /// The granted reservations that let scans pass.
+  private final Set<Reservation> lasting = new HashSet<>();
 
   /// The claims of the overdue reservations, by the shard that they wait for.
   private final Map<Integer, ClaimCounts> overdueClaims = new TreeMap<>();
@@ -129,7 +135,7 @@ public final class Reservations {
     synchronized (this) {
       if (tryGrant(request) == null && !refuseIfOverdue(request)) {
         queue.add(request);
-        waiting.add(request, 1);
+        countWaiting(request);
         return request;
       }
     }
@@ -137,7 +143,20 @@ public final class Reservations {
     return request;
   }
 
+  private void countWaiting(Reservation request) {
+    boolean letsOthersPass =
+        request.isAdmission
+            && request.claims.shard() == LockMode.EXCLUSIVE
+            && lasting.stream().anyMatch(holder -> holder.arrival < request.arrival);
+    if (!letsOthersPass) {
+      waiting.add(request, 1);
+    }
+  }
+
   private synchronized @Nullable Reservation tryGrant(Reservation request) {
+    if (request.arrival == 0) {
+      request.arrival = ++arrivals;
+    }
     return granted.blocks(request) || waiting.blocks(request) ? null : grant(request);
   }
 
@@ -168,7 +187,8 @@ public final class Reservations {
       group.count(request, -1);
       request.allowsScans = isAllowed;
       group.count(request, 1);
-      next = isAllowed && granted.scans + waiting.scans > 0 ? grantWaiting() : List.of();
+      noteLasting(request);
+      next = queue.isEmpty() ? List.of() : grantWaiting();
     }
     next.forEach(each -> each.onGrant.accept(each));
   }
@@ -256,7 +276,7 @@ public final class Reservations {
     waiting = new Group();
     for (Reservation request : queue) {
       if (tryGrant(request) == null && !refuseIfOverdue(request)) {
-        waiting.add(request, 1);
+        countWaiting(request);
       } else {
         next.add(request);
       }
@@ -265,7 +285,16 @@ public final class Reservations {
     return next;
   }
 
+  private void noteLasting(Reservation request) {
+    if (request.state == State.GRANTED && request.allowsScans) {
+      lasting.add(request);
+    } else if (!lasting.isEmpty()) {
+      lasting.remove(request);
+    }
+  }
+
   private void countGranted(Reservation request, int delta) {
+    noteLasting(request);
     if (request.isAdmission) {
       granted.add(request, delta);
     } else {

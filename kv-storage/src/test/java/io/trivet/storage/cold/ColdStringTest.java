@@ -7,6 +7,7 @@ import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.txn.ChunkReader;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
@@ -79,6 +80,21 @@ class ColdStringTest {
 
       assertHolds(node, expiresAtMs);
       assertThat(node.rows(StoreKey.EXPIRY)).isOne();
+    }
+  }
+
+  @Test
+  void aChunkReaderLoadsTheContentOnlyToReadIt() throws IOException {
+    try (SimCheckpoint node = withColdString()) {
+      run(node, txn -> assertThat(new ChunkReader(txn, KEY).bytes()).isEqualTo(LENGTH));
+      assertThat(usedBytes(node)).isLessThan(CHUNK);
+
+      run(
+          node,
+          txn -> {
+            ChunkReader reader = new ChunkReader(txn, KEY);
+            assertThat(reader.read(0, reader.cellCount(), LENGTH).string()).isEqualTo(VALUE);
+          });
     }
   }
 

@@ -75,7 +75,8 @@ final class ReservationsTest {
     Request request = new Request();
     request.claims = claims;
     request.isAdmission = isAdmission;
-    request.isGranted = requests.stream().noneMatch(other -> conflict(request, other));
+    request.isGranted =
+        requests.stream().filter(this::keepsItsPlace).noneMatch(other -> conflict(request, other));
     if (mayWait) {
       request.reservation =
           isAdmission
@@ -114,9 +115,18 @@ final class ReservationsTest {
       Request waiter = requests.get(i);
       Stream<Request> ahead =
           Stream.concat(
-              requests.subList(0, i).stream(), requests.stream().filter(each -> each.isGranted));
+              requests.subList(0, i).stream().filter(this::keepsItsPlace),
+              requests.stream().filter(each -> each.isGranted));
       waiter.isGranted = waiter.isGranted || ahead.noneMatch(other -> conflict(waiter, other));
     }
+  }
+
+  private boolean keepsItsPlace(Request request) {
+    return request.isGranted
+        || !request.isAdmission
+        || request.claims.shard() != EXCLUSIVE
+        || requests.subList(0, requests.indexOf(request)).stream()
+            .noneMatch(earlier -> earlier.isGranted && earlier.allowsScans);
   }
 
   private void check(Claims wanted, Request asker) {

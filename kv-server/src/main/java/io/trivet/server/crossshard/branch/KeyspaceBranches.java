@@ -1,6 +1,7 @@
 package io.trivet.server.crossshard.branch;
 
 import io.trivet.raft.SlotRange;
+import io.trivet.server.command.ChunkLimits;
 import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.LocalBranch;
 import io.trivet.server.crossshard.protocol.Outcome;
@@ -86,6 +87,11 @@ public final class KeyspaceBranches implements ShardBranches {
         new KeyspaceBranch(this, record.attempt(), Draft.decode(record.draft()));
     branch.restore(record.claims());
     return branch;
+  }
+
+  @Override
+  public boolean hasPeerVersion4() {
+    return ChunkLimits.of(server) != null;
   }
 
   @Override

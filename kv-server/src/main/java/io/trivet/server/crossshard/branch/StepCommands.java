@@ -31,6 +31,7 @@ import io.trivet.server.script.Script;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
@@ -43,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Checks and runs a step's commands. They need no session: home has checked the ACL, and records
@@ -207,13 +209,26 @@ final class StepCommands {
       keys.requireResident(txn);
       requireWithin(limits -> limits.areExceededBy(command, txn));
     }
-    Reply reply =
-        CommandExecutor.executeInStep(
-            txn, caller, call, new LibraryScope(branches.server, txn), keys);
-    if (command instanceof ChunkedCommand.Computation computed && !preventsEviction()) {
-      requireWithin(limits -> limits.areExceededByResult(computed, txn));
+    Supplier<Reply> handler =
+        () ->
+            CommandExecutor.executeInStep(
+                txn, caller, call, new LibraryScope(branches.server, txn), keys);
+    return command instanceof ChunkedCommand.Computation computation && !preventsEviction()
+        ? executeIfSmall(txn, computation, handler)
+        : handler.get();
+  }
+
+  /// The size of a computed result is known only when the handler stores it.
+  private Reply executeIfSmall(
+      OwnedTxn txn, ChunkedCommand.Computation command, Supplier<Reply> handler) {
+    try {
+      Reply reply = handler.get();
+      requireWithin(limits -> limits.areExceededByResult(command, txn));
+      return reply;
+    } catch (NoRoomException need) {
+      requireWithin(limits -> need.isWorthWaiting() && need.bytes() > limits.wholeBytes());
+      throw need;
     }
-    return reply;
   }
 
   /// A full cache can stage nothing then.

@@ -322,6 +322,13 @@ final class HomeAttempt implements Execution {
     votes.working(shard);
   }
 
+  /// See [TransactionMessage.Delayed].
+  void delayed(long holderAgeMs) {
+    if (mayWait) {
+      request.delayed(holderAgeMs);
+    }
+  }
+
   /// Takes a shard's refusal of its request.
   void refused(Refusal refusal) {
     if (votes.awaitsReply()) {

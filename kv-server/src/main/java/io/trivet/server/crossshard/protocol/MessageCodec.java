@@ -9,6 +9,7 @@ import io.trivet.server.crossshard.protocol.TransactionMessage.Await;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Changed;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Commit;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Confirmed;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Delayed;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Ending;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Execute;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Executed;
@@ -39,6 +40,7 @@ import java.util.List;
 /// | 11 | FINISHED | position, list of attempts |
 /// | 12 | AWAIT | home u32, database u32, key bytes, token u64 |
 /// | 13 | CHANGED | database u32, key bytes, token u64 |
+/// | 14 | DELAYED | attempt, age of the holder u64 |
 ///
 /// A watch is database u32, key bytes, epoch u32, state bytes. A refusal is a u8: 1 conflict, 2
 /// unavailable with shard u32, 3 watch failed, 4 shard down with shard u32, 5 too large, 6 timed
@@ -61,6 +63,7 @@ public final class MessageCodec {
       case Confirmed m -> out.u8(6).attempt(m.attempt()).u32(m.shard()).bytes(m.result());
       case Prepared m -> out.u8(7).attempt(m.attempt()).position(m.position()).bytes(m.result());
       case Refused m -> writeRefusal(out.u8(8).attempt(m.attempt()), m.refusal());
+      case Delayed m -> out.u8(14).attempt(m.attempt()).u64(m.holderAgeMs());
       case Working m -> out.u8(9).attempt(m.attempt()).u32(m.shard());
       case Inquiry m -> out.u8(10).attempt(m.attempt());
       case Finished m ->
@@ -121,6 +124,7 @@ public final class MessageCodec {
           case 11 -> new Finished(in.position(), in.list(FieldDecoder::attempt));
           case 12 -> new Await(in.u32(), in.u32(), in.bytes(), in.u64());
           case 13 -> new Changed(in.u32(), in.bytes(), in.u64());
+          case 14 -> new Delayed(in.attempt(), in.u64());
           default -> throw new MalformedTransactionException("unknown message type " + type);
         };
     in.requireEnd();

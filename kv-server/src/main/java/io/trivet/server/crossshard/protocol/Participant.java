@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the shard's. Bounded by the cluster's clients, each of which has one request at a time.
 final class Participant {
+  final LongHolders longHolders = new LongHolders();
+
   private final ShardContext context;
   private final Map<AttemptId, Participation> attempts = new LinkedHashMap<>();
   private final Barrier<AttemptId> finished;
@@ -141,6 +143,7 @@ final class Participant {
   }
 
   void tick() {
+    longHolders.update(attempts.values());
     List.copyOf(attempts.values()).forEach(Participation::tick);
     finished.flush();
   }

@@ -1,8 +1,10 @@
 package io.trivet.server.crossshard.protocol;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.trivet.server.crossshard.protocol.TransactionMessage.Confirmed;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Delayed;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Ending;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Execute;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Executed;
@@ -79,6 +81,12 @@ final class Participation {
   private int overdueShard = LocalBranch.NOT_OVERDUE;
   private boolean isAbortPending;
 
+  /// Whether it may be queued for its first grant, and has not told home of a long holder.
+  private boolean mayReportDelay;
+
+  /// Null before its first grant.
+  private @Nullable Long grantedNs;
+
   Participation(ShardContext context, Participant participant, AttemptId id, LocalBranch branch) {
     this.context = context;
     this.participant = participant;
@@ -152,10 +160,34 @@ final class Participation {
           request.mayWait(),
           () -> ifStill(State.RESERVING, () -> granted(request)),
           refusal -> ifStill(State.RESERVING, () -> refuse(refusal)));
+      mayReportDelay = request.mayWait();
+      reportDelay();
     }
   }
 
+  private void reportDelay() {
+    Participation holder =
+        mayReportDelay && grantedNs == null ? participant.longHolders.blocking(claims) : null;
+    if (holder != null && context.environment.branches().hasPeerVersion4()) {
+      mayReportDelay = false;
+      connection.reply(new Delayed(id, NANOSECONDS.toMillis(context.nowNs() - holder.openedNs)));
+    }
+  }
+
+  /// Whether it is one of the [LongHolders].
+  boolean holdsLong() {
+    return grantedNs != null && isBeforeVote() && context.isDue(grantedNs + LongHolders.LONG_NS);
+  }
+
+  /// All that it has asked for; read-only.
+  Set<Claim> claims() {
+    return claims;
+  }
+
   private void granted(Execute request) {
+    if (grantedNs == null) {
+      grantedNs = context.nowNs();
+    }
     enter(State.EXECUTING);
     Bytes commands = request.step().commands();
     if (commands.isEmpty()) {
@@ -370,6 +402,7 @@ final class Participation {
     if (late != null) {
       refuse(late);
     }
+    reportDelay();
     if (isBeforeVote() && context.isDue(openedNs + SCAN_WAIT_NS)) {
       branch.allowScans();
     }

@@ -48,6 +48,7 @@ final class RunningRequest {
   private final Coordinator coordinator;
   private final CrossShardRequest request;
   private final Set<Claim> claims;
+  private final long startedNs;
   private @Nullable HomeAttempt attempt;
   private boolean isRetrying;
   private long learnedBytes;
@@ -65,6 +66,7 @@ final class RunningRequest {
     this.context = context;
     this.coordinator = coordinator;
     this.request = request;
+    this.startedNs = context.nowNs();
     this.claims = new LinkedHashSet<>(request.claims());
   }
 
@@ -194,6 +196,16 @@ final class RunningRequest {
       case Claim.Key key -> new Claim.Key(key.database(), key.key(), true);
       case Claim.Shard _ -> new Claim.Shard(true);
     };
+  }
+
+  /// While it waits for a long attempt, it would block all that it has reserved or queued for. So
+  /// it retries later instead, unless that attempt is younger: this is wait-die, which starves no
+  /// request (ADR 0126).
+  void delayed(long holderAgeMs) {
+    if (!context.isDue(startedNs + MILLISECONDS.toNanos(holderAgeMs) + LongHolders.LONG_NS)) {
+      abandonAttempt();
+      pause(this::startAttempt);
+    }
   }
 
   private void retryLater(int shard) {

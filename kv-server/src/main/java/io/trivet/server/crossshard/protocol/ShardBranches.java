@@ -19,6 +19,9 @@ public interface ShardBranches {
   /// @return whether the total is within the limit
   boolean countWaiting(long bytes);
 
+  /// Whether every node of the cluster has peer version 4.
+  boolean hasPeerVersion4();
+
   /// Calls back after each change of a key from now on, in a later task. One call may stand for
   /// several changes, or for none.
   ///

@@ -7,6 +7,7 @@ import io.trivet.server.crossshard.protocol.TransactionMessage.Await;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Changed;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Commit;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Confirmed;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Delayed;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Execute;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Executed;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Finished;
@@ -126,6 +127,8 @@ public final class ShardTransactions {
           coordinator.deliver(id, attempt -> attempt.refused(refusal));
       case Working(AttemptId id, int shard) ->
           coordinator.deliver(id, attempt -> attempt.working(shard));
+      case Delayed(AttemptId id, long holderAgeMs) ->
+          coordinator.deliver(id, attempt -> attempt.delayed(holderAgeMs));
       case Inquiry(AttemptId id) -> coordinator.inquire(from, id);
       case Finished finished -> decisions.finished(finished);
       case Await await -> signals.await(from, await);

@@ -80,6 +80,12 @@ public sealed interface TransactionMessage {
   /// The answer to a [Heartbeat] while a request is in progress.
   record Working(AttemptId attempt, int shard) implements TransactionMessage {}
 
+  /// The request waits for a reservation that another attempt has held for long. Home may abort and
+  /// retry later, or go on waiting. Needs peer version 4.
+  ///
+  /// @param holderAgeMs how long the shard has known that attempt
+  record Delayed(AttemptId attempt, long holderAgeMs) implements TransactionMessage {}
+
   /// A prepared participant asks for the outcome. Repeated until it gets [Commit] or [Abort].
   record Inquiry(AttemptId attempt) implements TransactionMessage {}
 

@@ -144,7 +144,19 @@ final class ShardTransactionsTest {
   }
 
   @Test
+  void requestRetriesBehindASlowHolderWithoutReservingAllShards() {
+    hold(8, 10_000 * MS);
+
+    SimRequest waiter = run(batch(append(0, 2), append(8, 3)));
+
+    assertThat(waiter.outcome).isEqualTo(COMPLETED);
+    assertThat(waiter.attempts).isBetween(3, 70);
+    assertThat(primary(1).monitor.fallbacks()).isZero();
+  }
+
+  @Test
   void requestWaitsForASlowHolderBeyondEveryTimeout() {
+    cluster.hasPeerVersion4 = false;
     hold(8, 10_000 * MS);
 
     SimRequest waiter = run(batch(append(0, 2), append(8, 3)));
@@ -167,7 +179,7 @@ final class ShardTransactionsTest {
   void scriptThatKeepsMeetingNewKeysReservesAllShardsAfterThreeRestarts() {
     int[] keys = {8, 10, 12, 14, 16};
     for (int i = 0; i < keys.length; i++) {
-      hold(keys[i], (i + 1) * 200 * MS);
+      hold(keys[i], (i + 1) * 90 * MS);
     }
     int[] attempts = {0};
     List<BiFunction<List<SimOperation>, ShardRanges, List<SimOperation>>> rounds =

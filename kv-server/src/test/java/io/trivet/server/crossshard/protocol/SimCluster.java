@@ -23,6 +23,7 @@ final class SimCluster {
   final Map<SimEvent, Long> events = new EnumMap<>(SimEvent.class);
 
   TransactionLimits limits = new TransactionLimits(2_000, 30_000, 1 << 20);
+  boolean hasPeerVersion4 = true;
 
   /// Sees every message between shards, and says whether to lose it.
   Predicate<TransactionMessage> filter = _ -> false;

@@ -186,6 +186,11 @@ final class SimPrimary implements ShardBranches, AgentScheduler {
   }
 
   @Override
+  public boolean hasPeerVersion4() {
+    return cluster.hasPeerVersion4;
+  }
+
+  @Override
   public boolean countWaiting(long bytes) {
     return true;
   }

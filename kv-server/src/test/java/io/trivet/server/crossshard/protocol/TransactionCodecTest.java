@@ -12,6 +12,7 @@ import io.trivet.server.crossshard.protocol.TransactionMessage.Await;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Changed;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Commit;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Confirmed;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Delayed;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Ending;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Execute;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Executed;
@@ -95,7 +96,8 @@ final class TransactionCodecTest {
         new Inquiry(ID),
         new Finished(POSITION, List.of(ID, OTHER_ID)),
         new Await(3, 9, KEY, 0x0102030405060708L),
-        new Changed(9, KEY, 0x0102030405060708L));
+        new Changed(9, KEY, 0x0102030405060708L),
+        new Delayed(ID, 0x0102));
   }
 
   /// All messages and records of the golden file.

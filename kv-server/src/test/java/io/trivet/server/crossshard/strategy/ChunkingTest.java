@@ -156,6 +156,17 @@ final class ChunkingTest {
   }
 
   @Test
+  void aComputedResultNeedsNoRoomAmongTheKeysOfItsSource() {
+    try (ThreeShards cluster = new ThreeShards()) {
+      cluster.useChunks(20_000);
+      cluster.local("RPUSH {a}list" + repeat(0, 200, " %01000d"));
+      cluster.ownerOf("{a}").node.memoryRoom(0);
+
+      assertThat(cluster.run(2, "SORT {a}list ALPHA STORE {b}out").text()).isEqualTo(":200");
+    }
+  }
+
+  @Test
   void aSmallSourceIsSentToTheLargeOnes() {
     try (ThreeShards cluster = cluster()) {
       cluster.local("SADD {a}set" + repeat(0, 2000, " a%d"));
@@ -256,6 +267,67 @@ final class ChunkingTest {
       scanner.send("DBSIZE"); // before the commit has reached this shard
       cluster.settle();
       assertThat(scanner.take()).isEqualTo(":3\r\n");
+    }
+  }
+
+  /// Returns once a transfer between the last two shards has run for a second.
+  private static ThreeShards.Started longTransfer(ThreeShards cluster, String command) {
+    ThreeShards.Started transfer = cluster.start(2, command);
+    for (int i = 0; i < 50; i++) {
+      slowStep(cluster);
+    }
+    return transfer;
+  }
+
+  private static void slowStep(ThreeShards cluster) {
+    step(cluster);
+    cluster.clock.advanceMs(20);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"FLUSHDB", "SWAPDB 0 1", "MSET {b}other 0 {c}new 0", "SORT {c}few BY w*"})
+  void aRequestThatWaitsForATransferHoldsUpNoOtherKey(String command) {
+    try (ThreeShards cluster = cluster()) {
+      cluster.local("RPUSH {a}list" + repeat(0, 600, " %d"));
+      ThreeShards.Started rename = longTransfer(cluster, "RENAME {a}list {c}new");
+      ThreeShards.Started waiting = cluster.start(1, command);
+      NodeClient local = cluster.shard(3).node.connect();
+      local.send("FLUSHDB");
+      for (int i = 0; i < 30; i++) {
+        slowStep(cluster);
+      }
+
+      ThreeShards.Started write = cluster.start(2, "MSET {a}other 1 {b}other 1 {c}other 1");
+      while (write.answer == null) {
+        slowStep(cluster);
+      }
+
+      assertThat(write.text()).isEqualTo("+OK");
+      assertThat(rename.answer).isNull();
+      assertThat(waiting.answer).isNull();
+      cluster.settle();
+      cluster.pass(200);
+      assertThat(rename.text()).isEqualTo("+OK");
+      assertThat(waiting.text()).isIn("+OK", "m40 other");
+      assertThat(local.take()).isEqualTo("+OK\r\n");
+    }
+  }
+
+  @Test
+  void continualTransfersDoNotStarveAFlush() {
+    try (ThreeShards cluster = cluster()) {
+      String copy = "COPY {a}list {c}copy REPLACE";
+      ThreeShards.Started transfer = longTransfer(cluster, copy);
+      ThreeShards.Started overlapping = longTransfer(cluster, copy + " DB 1");
+      ThreeShards.Started flush = cluster.start(1, "FLUSHDB");
+      for (int i = 0; i < 3000 && flush.answer == null; i++) {
+        slowStep(cluster);
+        transfer = transfer.answer == null ? transfer : cluster.start(2, copy);
+        overlapping = overlapping.answer == null ? overlapping : cluster.start(2, copy + " DB 1");
+      }
+
+      assertThat(flush.text()).isEqualTo("+OK");
+      cluster.settle();
     }
   }
 
