@@ -19,6 +19,7 @@ public final class PeerPulse {
   private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
   private volatile boolean isKept;
   private volatile Set<NodeAddress> warning = Set.of();
+  private volatile boolean isSelfWarning;
   private volatile Function<NodeAddress, Contact> contacts = _ -> Contact.MUTUAL;
 
   /// Somebody listens from now on.
@@ -43,13 +44,15 @@ public final class PeerPulse {
     }
   }
 
-  /// Whether the node beats, and has warned of long pauses.
+  /// Whether the node beats, and it or this one warns of long pauses. Either can break a
+  /// connection.
   public boolean mayPause(NodeAddress node) {
-    return warning.contains(node) && of(node) == State.BEATS;
+    return (isSelfWarning || warning.contains(node)) && of(node) == State.BEATS;
   }
 
-  /// Exactly these nodes warn of pauses from now on.
-  public void warning(Set<NodeAddress> nodes) {
+  /// Exactly these other nodes, and perhaps this one, warn of pauses from now on.
+  public void warning(Set<NodeAddress> nodes, boolean includesSelf) {
+    isSelfWarning = includesSelf;
     warning = Set.copyOf(nodes);
   }
 

@@ -74,7 +74,7 @@ final class NodeBeats {
     warnings.replaceAll((_, beats) -> beats - 1);
     warnings.values().removeIf(beats -> beats < 0);
     patience.replaceAll(this::countSilence);
-    pulse.warning(warnings.keySet());
+    pulse.warning(warnings.keySet(), isWarning);
     expectsPauses = (isWarning || !warnings.isEmpty()) && beatsSinceFailure == WARNING_BEATS;
   }
 

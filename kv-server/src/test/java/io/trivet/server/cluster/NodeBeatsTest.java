@@ -12,7 +12,8 @@ final class NodeBeatsTest {
   private static final int USUAL_BEATS = 4;
 
   private boolean isReachable = true;
-  private final NodeBeats beats = new NodeBeats(new PeerPulse(), _ -> isReachable);
+  private final PeerPulse pulse = new PeerPulse();
+  private final NodeBeats beats = new NodeBeats(pulse, _ -> isReachable);
 
   NodeBeatsTest() {
     beats.heard(NODE, true);
@@ -46,6 +47,16 @@ final class NodeBeatsTest {
     assertThat(beatsUntilGone()).isZero();
     beats.beat(true);
     assertThat(beats.expectsPauses()).isFalse();
+  }
+
+  /// A busy standby cannot reconnect in time, and must not blame its primary for that.
+  @Test
+  void ownWarningExcusesOthersOnlyWhileTheyBeat() {
+    beats.warned(NODE, false);
+    for (int i = 1; i <= USUAL_BEATS; i++) {
+      beats.beat(true);
+      assertThat(pulse.mayPause(NODE)).isEqualTo(i < USUAL_BEATS);
+    }
   }
 
   private int beatsUntilGone() {

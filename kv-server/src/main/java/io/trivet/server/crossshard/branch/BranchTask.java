@@ -126,7 +126,9 @@ final class BranchTask {
   }
 
   private void runOnWorker(OwnedTxn txn) {
-    RuntimeException failure = runAll(new TxnRunner(branches.services, txn), new Scratch(), true);
+    TxnRunner runner = new TxnRunner(branches.services, txn);
+    RuntimeException failure = runAll(runner, new Scratch(), true);
+    runner.begin(0, 0); // or an idle worker keeps the reservation, and with it the branch
     if (isLasting) {
       turn.end();
     }
