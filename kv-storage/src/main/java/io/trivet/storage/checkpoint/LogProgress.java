@@ -1,5 +1,6 @@
 package io.trivet.storage.checkpoint;
 
+import java.util.function.BooleanSupplier;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.txn.KeyspaceTxn;
 import java.io.IOException;
@@ -17,6 +18,7 @@ public final class LogProgress implements StableSequence {
   private final GroupLog log;
   private final LongSupplier committedSequence;
   private final LongSupplier appliedSequence;
+private final BooleanSupplier isWriting;
 
   /// Of a node that applies before it appends.
   public LogProgress(GroupLog log, LongSupplier committedSequence) {
@@ -26,9 +28,15 @@ public final class LogProgress implements StableSequence {
   /// @param appliedSequence up to where the keyspace shows the log; anything above the log's end if
   ///   it shows it all
   public LogProgress(GroupLog log, LongSupplier committedSequence, LongSupplier appliedSequence) {
+this(log, committedSequence, appliedSequence, () -> false);
+}
+
+/// @param isWriting whether the node is a primary that takes writes
+public LogProgress(GroupLog log, LongSupplier committedSequence, LongSupplier appliedSequence, BooleanSupplier isWriting) {
     this.log = log;
     this.committedSequence = committedSequence;
     this.appliedSequence = appliedSequence;
+this.isWriting = isWriting;
   }
 
   /// The state before the first frame is committed from the start, by a sequence of its own
@@ -48,6 +56,11 @@ public final class LogProgress implements StableSequence {
   }
 
   @Override
+public boolean expectsCommit() {
+return isWriting.getAsBoolean() && !log.isDiskFull() && committedSequence.getAsLong() < log.appendedSequence();
+}
+
+@Override
   public int epochOf(long sequence) {
     return log.epochs().epochOf(sequence);
   }

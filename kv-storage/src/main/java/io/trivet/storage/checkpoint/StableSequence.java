@@ -15,7 +15,10 @@ public interface StableSequence {
   /// The lower of the committed and the durable end; grows.
   long stableSequence();
 
-  /// The epoch of the frame that ends at `sequence`.
+  /// Whether frames are uncommitted on a primary that can commit them. A standby may have to apply its whole WAL first.
+boolean expectsCommit();
+
+/// The epoch of the frame that ends at `sequence`.
   int epochOf(long sequence);
 
   /// The newest epoch that this node has begun.

@@ -1,5 +1,6 @@
 package io.trivet.storage.member;
 
+import io.trivet.storage.checkpoint.RecoveryCheckpointer;
 import io.trivet.storage.Interlude;
 import io.trivet.storage.checkpoint.CheckpointCopy;
 import io.trivet.storage.checkpoint.CheckpointListener;
@@ -193,7 +194,7 @@ public final class Storage implements AutoCloseable {
               clock,
               loaders,
               signals,
-              new StartRoom(memory, options.maxMemoryBytes(), random));
+              new StartRoom(memory, options.maxMemoryBytes(), random).withCheckpoints(new RecoveryCheckpointer(options.checkpoint(), clock)));
       AccessHistoryFile.load(directory.path(), recovery.keyspace(), clock.wallMs());
       ReadPool standbyLoaders = loaders("standby-load", options, clock);
       Storage storage =
@@ -450,11 +451,12 @@ public final class Storage implements AutoCloseable {
   private Background prepare(LongSupplier toldSequence, BooleanSupplier mayWrite) {
     LongSupplier committed = recovery.isLogAnew() ? withAllRecovered(toldSequence) : toldSequence;
     committedSequence = committed;
+BooleanSupplier isWriting = () -> standby.isPrimary() && mayWrite.getAsBoolean();
     Checkpointer made =
         new Checkpointer(
             keyspace(),
             recovery.store(),
-            new LogProgress(log(), committed, standby::checkpointableSequence),
+            new LogProgress(log(), committed, standby::checkpointableSequence, isWriting),
             recovery.manifest(),
             options.checkpoint(),
             clock,
@@ -481,7 +483,7 @@ public final class Storage implements AutoCloseable {
             log(),
             clock,
             random,
-            () -> standby.isPrimary() && mayWrite.getAsBoolean());
+            isWriting);
     HousekeepingThread turns =
         new HousekeepingThread(turn, options.tickMs(), listener::storageFailed);
     checkpointer = made;

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// No key is read unless the log changes it, so the time depends on the log since the last
 /// checkpoint and not on the data. Nothing is served before it is over (I14).
 ///
-/// @param manifest of the checkpoint it began with
+/// @param manifest of the last checkpoint
 /// @param storedSequence the highest version in the store: before everything up to there is
 ///   applied, memory and store together are no state that ever was (I14)
 public record Recovery(
@@ -86,22 +86,20 @@ public record Recovery(
       keyspace.room((bytes, isCollection) -> room.isFor(keyspace, bytes, isCollection));
       BulkLoad loads =
           new BulkLoad(keyspace, store, room.forReads(keyspace, clock), loaders, clock);
-      ReplayNeeds needs = ReplayNeeds.atStart(keyspace, clock.wallMs());
-      long replayedBytes;
-      Runnable makeRoom = () -> room.make(keyspace, clock.wallMs());
-      try (LogReplay replay = new LogReplay(keyspace, needs, loads, makeRoom)) {
-        long redoSequence = manifest.redoSequence();
+      long redoSequence = manifest.redoSequence();
+long replayedBytes;
+try (var replay = new RecoveryReplay(keyspace, store, manifest, storedSequence, loads, room)) {
         log = GroupLog.open(wal, logOptions, redoSequence, storedSequence, replay, listener);
-        replay.finish();
+        checkLineage(store, manifest, log);
+manifest = replay.finish(log);
+storedSequence = Math.max(storedSequence, manifest.redoSequence());
         replayedBytes = replay.bytes();
       }
       keyspace.hasOlderPeers(false);
-      checkLineage(store, manifest, log);
       store.compact();
       StartReport report =
           new StartReport(
-              isFresh,
-              manifest.redoSequence(),
+              isFresh, redoSequence,
               keys(keyspace),
               replayedBytes,
               loads.loadedKeys(),

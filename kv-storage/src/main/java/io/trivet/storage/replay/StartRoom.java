@@ -1,5 +1,7 @@
 package io.trivet.storage.replay;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import io.trivet.storage.cold.ReadRoom;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.Keyspace;
@@ -12,12 +14,18 @@ import java.util.random.RandomGenerator;
 ///
 /// Most of that turns out to be newer in the store than in the log: the process before had changed
 /// it, written it and let it go. So it goes again where there is no more room. What the start does
-/// change stays, but that was in memory before, too.
+/// change stays until a checkpoint has it.
 ///
 /// Threads: any; one at a time makes room.
 public final class StartRoom {
   private static final int SAMPLES = 16;
   private static final int MUCH_SHIFT = 6;
+
+/// A running member holds up to a quarter more than its limit, so that needs no checkpoint.
+private static final int SLACK_SHIFT = 2;
+
+/// The least growth between two checkpoints, for limits that no checkpoint can meet.
+private static final long MIN_CHECKPOINT_BYTES = 8 << 20;
 
   private final MemoryShare memory;
   private final long maxBytes;
@@ -27,6 +35,9 @@ public final class StartRoom {
   private final LongAdder readBytes = new LongAdder();
 
   private long nextBytes;
+private long bytesAfterCheckpoint;
+private volatile boolean isOverfull;
+private @Nullable RecoveryCheckpoints checkpoints;
 
   /// @param memory of this member
   /// @param maxBytes what the operator allows the node; 0: no limit
@@ -36,7 +47,35 @@ public final class StartRoom {
     this.random = random;
   }
 
-  /// Room that is made while a collection comes: beside a full heap it may not fit as a whole.
+  /// Lets a recovery write checkpoints; returns this.
+public StartRoom withCheckpoints(RecoveryCheckpoints writer) {
+checkpoints = writer;
+return this;
+}
+
+/// Whether only a checkpoint can bring memory back near its limit.
+boolean isOverfull() {
+return isOverfull;
+}
+
+/// Whether a recovery should use [#checkpoints] now.
+boolean isCheckpointDue() {
+return checkpoints != null && checkpoints.isDue(this);
+}
+
+RecoveryCheckpoints checkpoints() {
+return Objects.requireNonNull(checkpoints);
+}
+
+/// Evicts what a checkpoint has just stored, as far as needed.
+synchronized void checkpointed(Keyspace keyspace, long nowMs) {
+nextBytes = 0;
+make(keyspace, nowMs);
+bytesAfterCheckpoint = keyspace.nativeBytes() + heapBytes(keyspace);
+isOverfull = false;
+}
+
+/// Room that is made while a collection comes: beside a full heap it may not fit as a whole.
   ReadRoom forReads(Keyspace keyspace, Clock clock) {
     return new ReadRoom() {
       @Override
@@ -91,13 +130,21 @@ public final class StartRoom {
       if (freed == 0) {
         long left = keyspace.nativeBytes() + heapBytes(keyspace);
         nextBytes = left + (left >> MUCH_SHIFT);
+isOverfull = left - bytesAfterCheckpoint >= MIN_CHECKPOINT_BYTES && exceedsSlack(left, heapBytes(keyspace));
         return;
       }
     }
-    nextBytes = 0;
-  }
+nextBytes = 0;
+isOverfull = false;
+}
 
-  private boolean isAbove(Keyspace keyspace, long bytes) {
+private boolean exceedsSlack(long usedBytes, long heapBytes) {
+long limit = memory.limitBytes(maxBytes, heapBytes);
+long heapLimit = memory.collectionBytes();
+return usedBytes - limit > limit >> SLACK_SHIFT || heapBytes - heapLimit > heapLimit >> SLACK_SHIFT;
+}
+
+private boolean isAbove(Keyspace keyspace, long bytes) {
     long heap = heapBytes(keyspace);
     return keyspace.nativeBytes() + heap + bytes > memory.limitBytes(maxBytes, heap);
   }

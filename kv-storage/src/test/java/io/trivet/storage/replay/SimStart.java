@@ -27,6 +27,11 @@ final class SimStart {
 
   /// Recovers, with everything to be read where it is missed.
   static Recovery recover(SimDisk disk, ModelStore store, SettableClock clock) throws IOException {
+return recover(disk, store, clock, StartRooms.none());
+}
+
+/// The same in a given room.
+static Recovery recover(SimDisk disk, ModelStore store, SettableClock clock, StartRoom room) throws IOException {
     Recovery recovered =
         Recovery.run(
             disk,
@@ -38,7 +43,7 @@ final class SimStart {
             clock,
             Runnable::run,
             new LogListener() {},
-            StartRooms.none());
+            room);
     recovered.keyspace().coldKeys(new ColdReader(recovered.keyspace(), store, clock, 1));
     return recovered;
   }

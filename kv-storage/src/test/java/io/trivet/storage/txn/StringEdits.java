@@ -15,16 +15,23 @@ import java.util.random.RandomGenerator;
 
 /// Small edits of two long-lived strings, which checkpoints write in place: ranges, appends and
 /// expiries. Some are rolled back, and now and then a string is replaced or deleted.
-final class StringEdits {
+public final class StringEdits {
 
   private static final List<Bytes> KEYS = List.of(Bytes.utf8("{key}:bits"), Bytes.utf8("bits"));
   private static final int MOST_EDIT_BYTES = 20;
 
   private final RandomGenerator random;
   private final int mostBytes;
+private final boolean staysCold;
 
   /// @param mostBytes the length of a string
   StringEdits(RandomGenerator random, int mostBytes) {
+this(random, mostBytes, false);
+}
+
+/// @param staysCold whether it mostly does what needs no whole string (ADR 0118)
+public StringEdits(RandomGenerator random, int mostBytes, boolean staysCold) {
+this.staysCold = staysCold;
     this.random = random;
     this.mostBytes = mostBytes;
   }
@@ -35,10 +42,10 @@ final class StringEdits {
   }
 
   /// Makes one frame; returns its sequence, 0 if nothing was changed.
-  long step(OwnedTxn txn, KeyspaceModel model, Workload.Loader loader, long nowMs)
+  public long step(OwnedTxn txn, KeyspaceModel model, Workload.Loader loader, long nowMs)
       throws IOException {
     Bytes key = KEYS.get(random.nextInt(KEYS.size()));
-    boolean isPreloaded = random.nextInt(3) == 0;
+    boolean isPreloaded = !staysCold && random.nextInt(3) == 0;
     long seed = random.nextLong();
     while (true) {
       txn.begin(0, nowMs);
@@ -50,7 +57,7 @@ final class StringEdits {
         } else {
           txn.requireKnown(key);
         }
-        new StringEdits(new SplittableRandom(seed), mostBytes)
+        new StringEdits(new SplittableRandom(seed), mostBytes, staysCold)
             .editOrRollBack(txn, model, key, nowMs);
         return txn.commit();
       } catch (ColdMissException e) {
@@ -96,8 +103,8 @@ final class StringEdits {
     KeyspaceModel.Held held = model.get(0, key);
     byte[] added = new byte[1 + random.nextInt(MOST_EDIT_BYTES)];
     random.nextBytes(added);
-    int choice = random.nextInt(100);
-    if (held == null) {
+    int choice = random.nextInt(staysCold ? 36 : 100);
+    if (held == null || (staysCold && ((Bytes) held.value()).length() < mostBytes / 2)) {
       write(txn, model, key, mostBytes / 2, added);
     } else if (choice < 1) {
       txn.remove(key);
