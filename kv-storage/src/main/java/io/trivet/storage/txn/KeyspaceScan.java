@@ -424,7 +424,7 @@ public final class KeyspaceScan {
         inMemory.add(bytes);
       }
       long expiresAtMs = RecordDescriptor.expiresAtMs(record);
-      if (!RecordDescriptor.isTombstone(record) && isAlive(expiresAtMs)) {
+      if (!RecordDescriptor.isTombstone(record) && isAlive(bytes, expiresAtMs)) {
         found.add(new Found(order, bytes, RecordDescriptor.kind(record), expiresAtMs));
       }
     }
@@ -451,9 +451,12 @@ public final class KeyspaceScan {
     }
 
     /// Counts the keys that are not.
-    private boolean isAlive(long expiresAtMs) {
+    private boolean isAlive(Bytes key, long expiresAtMs) {
       boolean isAlive = expiresAtMs == KeyspaceTxn.NEVER || expiresAtMs > txn.nowMs();
       expired += isAlive ? 0 : 1;
+if (!isAlive && hiddenSpace == null) {
+txn.reserved.omitsExpired(txn.database(), key);
+}
       return isAlive;
     }
 
@@ -477,7 +480,7 @@ public final class KeyspaceScan {
         lastOrder = order;
         if (!inMemory.contains(key)) {
           rows++;
-          if (isAlive(expiresAtMs)) {
+          if (isAlive(key, expiresAtMs)) {
             found.add(new Found(order, key, kind, expiresAtMs));
           }
         }
