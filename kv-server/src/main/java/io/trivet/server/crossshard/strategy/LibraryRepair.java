@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// `persistence none`. It is a transaction across shards, as is every change of the libraries, so
 /// it cannot bring back one that was deleted.
 ///
-/// Shards that have lost nothing agree, and those that have are empty. So the largest dump counts.
+/// Shards that have lost nothing agree, and the others have only the libraries that were loaded since. So the largest dump counts.
 ///
 /// Threads: the shard's. One per epoch.
 public final class LibraryRepair implements CrossShardRequest {
@@ -43,8 +43,7 @@ public final class LibraryRepair implements CrossShardRequest {
 
   private static final int FAILURES_BEFORE_WARNING = 25;
 
-  /// The dump of no library has only a version and a checksum.
-  private static final int EMPTY_DUMP_BYTES = Short.BYTES + Long.BYTES;
+  
 
   private final int shard;
   private final boolean mayBeStale;
@@ -56,7 +55,7 @@ public final class LibraryRepair implements CrossShardRequest {
   private boolean hasRestored;
   private @Nullable Reply error;
 
-  /// @param mayBeStale whether libraries that the shard has are replaced too: it was recovered in
+  /// @param mayBeStale whether libraries that the shard has may be deleted: it was recovered in
   ///   this epoch, perhaps from an outdated copy
   public LibraryRepair(
       int shard,
@@ -119,12 +118,12 @@ public final class LibraryRepair implements CrossShardRequest {
         || own == null
         || best == null
         || best.equals(own)
-        || (!mayBeStale && own.length() > EMPTY_DUMP_BYTES)) {
+        || (!mayBeStale && own.length() >= best.length())) {
       execution.rollBack();
       return;
     }
     execution.runLast(
-        Map.of(shard, step(shard, "restore", best, Bytes.utf8("FLUSH"))),
+        Map.of(shard, step(shard, "restore", best, Bytes.utf8(mayBeStale ? "FLUSH" : "REPLACE"))),
         done -> {
           hasRestored = !(reply(Objects.requireNonNull(done.get(shard))) instanceof Reply.Failure);
           execution.commit();
