@@ -1,5 +1,6 @@
 package io.trivet.raft.agent;
 
+import java.util.function.Predicate;
 import static io.trivet.raft.Configs.A;
 
 import io.trivet.raft.AckLevel;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
 final class DecidingQuorum implements ConfigQuorum {
   final List<Proposal> nominations = new ArrayList<>();
   GroupConfig config = pairThatCanReport();
+Predicate<Proposal> keeps = Proposal::beginsEpoch;
   private Consumer<GroupConfig> watcher = _ -> {};
 
   private static GroupConfig pairThatCanReport() {
@@ -33,7 +35,7 @@ final class DecidingQuorum implements ConfigQuorum {
 
   @Override
   public void propose(Proposal proposal, Consumer<Outcome> decided) {
-    if (proposal.beginsEpoch()) {
+    if (keeps.test(proposal)) {
       nominations.add(proposal);
       return;
     }
