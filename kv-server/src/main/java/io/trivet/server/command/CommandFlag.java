@@ -64,7 +64,9 @@ public enum CommandFlag {
   WHILE_SUBSCRIBED,
   /// Does the same in a transaction whichever session of the cluster executes that.
   ANY_SESSION,
-  /// Later commands are queued until EXEC.
+  /// Uses no data, and changes at most the names of its client, so its transaction can restart.
+REPEATABLE,
+/// Later commands are queued until EXEC.
   OPENS_TRANSACTION,
   /// Sets the access clocks of its keys also for a client whose commands leave them.
   ALWAYS_TOUCHES;

@@ -1,5 +1,6 @@
 package io.trivet.server.execute;
 
+import org.jspecify.annotations.Nullable;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CallingScript;
 import io.trivet.server.command.CommandFlag;
@@ -52,6 +53,8 @@ public final class Attempt {
   private final List<Runnable> untold = new ArrayList<>();
   private final ScriptLimits limits;
   private int scriptCount;
+private boolean isRepeatable = true;
+private @Nullable Runnable restoreNames;
 
   /// @param foundNoRoom whether its request has waited for memory in vain
   public Attempt(
@@ -128,7 +131,15 @@ public final class Attempt {
     txn.takeBack();
     session.select(database);
     session.dropPublications();
-  }
+if (restoreNames != null) {
+restoreNames.run();
+}
+}
+
+/// Whether [#takeBack] leaves no trace of the queued commands that have run so far.
+boolean isRepeatable() {
+return isRepeatable;
+}
 
   /// Executes a command that a client has queued. Its error is its reply.
   ///
@@ -140,7 +151,11 @@ public final class Attempt {
     Transaction transaction = session.transaction();
     CommandSpec spec = transaction.queued().get(index).spec();
     Request request = transaction.queued().get(index).request();
-    CommandError denied = Permissions.refusalAtExec(spec, request, session);
+    isRepeatable &= QueueExecution.isRepeatable(spec);
+if (restoreNames == null && spec.has(CommandFlag.REPEATABLE)) {
+restoreNames = session.traits().saveNames();
+}
+CommandError denied = Permissions.refusalAtExec(spec, request, session);
     long startedNs = services.clock().monotonicNs();
     Reply reply =
         denied != null

@@ -128,7 +128,7 @@ public final class QueueExecution {
       attempt.takeBack(database);
       if (e instanceof NoRoomException need
           && (need.isWorthWaiting() || need.isBudgetContended())
-          && isRepeatable(transaction)) {
+          && attempt.isRepeatable()) {
         throw e;
       }
       return aborted(
@@ -150,14 +150,12 @@ public final class QueueExecution {
     List<Transaction.Queued> queue = attempt.session().transaction().queued();
     List<Reply> replies = new ArrayList<>(queue.size());
     ReplySize size = new ReplySize();
-    boolean mayBeginAnew = true;
     for (int i = 0; i < queue.size(); i++) {
-      mayBeginAnew &= isRepeatable(queue.get(i).spec());
       try {
         replies.add(attempt.executeQueued(i, size));
       } catch (ColdMissException | ReservedException miss) {
         attempt.takeBack(database);
-        if (mayBeginAnew || attempt.mode() != Attempt.Mode.DECLARED) {
+        if (attempt.isRepeatable() || attempt.mode() != Attempt.Mode.DECLARED) {
           throw miss;
         }
         return aborted(ErrorText.COLD_KEY_IN_TRANSACTION);
@@ -173,6 +171,6 @@ public final class QueueExecution {
 
   /// Whether the command may be taken back and repeated unnoticed.
   public static boolean isRepeatable(CommandSpec spec) {
-    return spec.usesKeyspace() || spec.selectsDatabase() || CommandTraits.publishes(spec);
+    return spec.usesKeyspace() || spec.selectsDatabase() || CommandTraits.publishes(spec) || spec.has(CommandFlag.REPEATABLE);
   }
 }

@@ -44,7 +44,19 @@ public final class ClientTraits {
     libraryVersion = text;
   }
 
-  /// Whether the client is spared when clients are closed for memory.
+  /// Returns an action that restores the present name and library.
+public Runnable saveNames() {
+Bytes savedName = name;
+Bytes savedLibrary = libraryName;
+Bytes savedVersion = libraryVersion;
+return () -> {
+name = savedName;
+libraryName = savedLibrary;
+libraryVersion = savedVersion;
+};
+}
+
+/// Whether the client is spared when clients are closed for memory.
   public boolean isKeptFromEviction() {
     return isKeptFromEviction;
   }

@@ -261,7 +261,7 @@ final class ColdKeysTest {
     node.disk().put(0, "w_1", "2");
     client.ask("MULTI");
     client.ask("RPUSH", "list", "1");
-    client.ask("CLIENT", "SETNAME", "once");
+    client.ask("CLIENT", "NO-EVICT", "ON");
     client.ask("SORT", "list", "BY", "w_*");
     assertThat(client.ask("EXEC")).isEqualTo("*3\r\n:1\r\n+OK\r\n*1\r\n$1\r\n1\r\n");
   }
@@ -285,7 +285,7 @@ final class ColdKeysTest {
       NodeClient its = turning.connect();
       turning.disk().put(1, "b", "2");
       its.ask("MULTI");
-      its.ask("CLIENT", "SETNAME", "once");
+      its.ask("CLIENT", "NO-EVICT", "ON");
       its.ask("SET", "early", "1");
       its.ask("TURN");
       its.ask("MSET", "a", "x", "b", "y");

@@ -85,7 +85,7 @@ final class MemoryFullTest {
     client.ask("SETBIT", "large", "" + 8 * LARGE_BYTES, "1");
     client.ask("SET", "k", "v");
     node.memoryRoom(LARGE_BYTES / 10);
-    for (String first : new String[] {"PING", "DBSIZE", "FLUSHDB"}) {
+    for (String first : new String[] {"PING", "UNWATCH", "DBSIZE", "FLUSHDB"}) {
       client.ask("MULTI");
       client.ask("SELECT", "1");
       client.ask(first);
@@ -125,6 +125,10 @@ final class MemoryFullTest {
         "COPY large new",
         "MULTI;COPY large new;EXEC",
         "MULTI;DBSIZE;COPY large new;EXEC",
+"MULTI;PING;ECHO a;TIME;INFO server;CONFIG GET port;COPY large new;EXEC",
+"MULTI;CLIENT ID;CLIENT INFO;CLIENT LIST;DBSIZE;COPY large new;EXEC",
+"MULTI;CLIENT SETINFO lib-name a;EVAL redis.call('COPY','large','new') 0;EXEC",
+"MULTI;COPY large new;CLIENT NO-EVICT ON;EXEC",
         "EVAL redis.call('COPY','large','new') 0",
         "EVAL redis.call('DBSIZE')redis.call('COPY','large','new') 0",
         "SORT list ALPHA STORE new"
@@ -171,4 +175,15 @@ final class MemoryFullTest {
     assertThat(client.ask("EXEC"))
         .isEqualTo("-EXECABORT Transaction discarded because of: " + REFUSAL.substring(1));
   }
+
+@Test
+void aTransactionThatWaitsRenamesItsClientOnce() {
+node.memoryRoomOnDemand(8 * LARGE_BYTES, _ -> {});
+client.ask("MULTI");
+client.ask("CLIENT", "GETNAME");
+client.ask("CLIENT", "SETNAME", "new");
+client.ask("SETRANGE", "k", "199999", "x");
+assertThat(client.ask("EXEC")).isEqualTo("*3\r\n$-1\r\n+OK\r\n:200000\r\n");
+assertThat(client.ask("CLIENT", "GETNAME")).isEqualTo("$3\r\nnew\r\n");
+}
 }

@@ -116,7 +116,7 @@ final class ColdListTest {
         RedisTalk client = node.talk()) {
       client.ask("MULTI");
       client.ask("INCR", "taken");
-      client.ask("CLIENT", "SETNAME", "worker");
+      client.ask("CLIENT", "NO-EVICT", "ON");
       client.ask(command.split(" ", -1));
       client.ask("RPOP", "queue");
       assertThat(client.ask("EXEC").replace(VALUE, "$")).contains((ELEMENTS - 1) + "$");

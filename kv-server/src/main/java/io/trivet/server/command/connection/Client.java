@@ -17,14 +17,16 @@ final class Client {
       subcommand("ID", "5.0.0")
           .summary("Tells the number of the connection.")
           .complexity("O(1)")
-          .handler(Client::id);
+          .flags(CommandFlag.REPEATABLE)
+.handler(Client::id);
 
   static final CommandSpec INFO =
       subcommand("INFO", "6.2.0")
           .summary("Tells about the connection.")
           .complexity("O(1)")
           .hints("nondeterministic_output")
-          .handler(Client::information);
+          .flags(CommandFlag.REPEATABLE)
+.handler(Client::information);
 
   static final CommandSpec SPEC =
       CommandSpec.named("CLIENT")

@@ -30,7 +30,8 @@ final class ClientList {
           .hints("nondeterministic_output")
           .arguments(ClientFilter.syntax().optional())
           .freeWords()
-          .handler(ClientList::execute);
+          .flags(CommandFlag.REPEATABLE)
+.handler(ClientList::execute);
 
   private ClientList() {}
 

@@ -25,7 +25,8 @@ final class ClientNaming {
       Client.subcommand("GETNAME", "2.6.9")
           .summary("Tells the name of the connection.")
           .complexity("O(1)")
-          .handler(ClientNaming::name);
+          .flags(CommandFlag.REPEATABLE)
+.handler(ClientNaming::name);
 
   static final CommandSpec SETNAME =
       Client.subcommand("SETNAME", "2.6.9")
@@ -34,7 +35,8 @@ final class ClientNaming {
           .complexity("O(1)")
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
           .arguments(NAME)
-          .handler(ClientNaming::rename);
+          .flags(CommandFlag.REPEATABLE)
+.handler(ClientNaming::rename);
 
   static final CommandSpec SETINFO =
       Client.subcommand("SETINFO", "7.2.0")
@@ -43,7 +45,8 @@ final class ClientNaming {
           .complexity("O(1)")
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
           .arguments(ATTRIBUTE, VALUE)
-          .handler(ClientNaming::library);
+          .flags(CommandFlag.REPEATABLE)
+.handler(ClientNaming::library);
 
   private ClientNaming() {}
 

@@ -22,7 +22,8 @@ final class Echo {
           .complexity("O(1)")
           .flags(CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.FAST, CommandFlag.ANY_SESSION)
           .arguments(MESSAGE)
-          .handler(Echo::execute);
+          .flags(CommandFlag.REPEATABLE)
+.handler(Echo::execute);
 
   private Echo() {}
 

@@ -31,7 +31,8 @@ final class Ping {
           .hints("request_policy:all_shards", "response_policy:all_succeeded")
           .arguments(MESSAGE)
           .surplusError(ErrorText.WRONG_ARITY)
-          .handler(Ping::execute);
+          .flags(CommandFlag.REPEATABLE)
+.handler(Ping::execute);
 
   private Ping() {}
 

@@ -59,7 +59,8 @@ final class ConfigGet {
               Routing.allShardsIf(
                   request -> names(request, 1).anyMatch(GroupPolicyChange::isOfPolicy),
                   ResponsePolicy.SAME))
-          .handler(ConfigGet::get);
+          .flags(CommandFlag.REPEATABLE)
+.handler(ConfigGet::get);
 
   private static final CommandSpec SET =
       subcommand("SET", "2.0.0")

@@ -88,7 +88,8 @@ final class Info {
           .hints("nondeterministic_output", "request_policy:all_shards", "response_policy:special")
           .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.INFO))
           .arguments(SECTIONS)
-          .handler(Info::execute);
+          .flags(CommandFlag.REPEATABLE)
+.handler(Info::execute);
 
   private Info() {}
 

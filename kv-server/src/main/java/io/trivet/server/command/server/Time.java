@@ -20,7 +20,8 @@ final class Time {
           .complexity("O(1)")
           .flags(CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.FAST)
           .hints("nondeterministic_output")
-          .handler(Time::execute);
+          .flags(CommandFlag.REPEATABLE)
+.handler(Time::execute);
 
   private Time() {}
 
