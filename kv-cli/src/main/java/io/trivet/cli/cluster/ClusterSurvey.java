@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// What all nodes of a cluster say of it.
 ///
 /// @param nodes on their own ports, in the order of the map
-/// @param shards in the order of the map, and then the children of open splits that already own slots
+/// @param shards in the order of the map, and then the children of open splits that already own
+///   slots
 public record ClusterSurvey(
     ClusterMap map, List<NodeInfo> nodes, List<ShardView> shards, Activity activity) {
   /// Ends the problem of a node that has no map.
@@ -66,21 +67,27 @@ public record ClusterSurvey(
     return new ClusterSurvey(map, nodes, owners(shards), activity);
   }
 
-  /// The child of a split owns its slots as soon as its parent has given them up, before the map says so.
+  /// The child of a split owns its slots as soon as its parent has given them up, before the map
+  /// says so.
   static List<ShardView> owners(List<ShardView> all) {
     List<ShardView> owners =
         all.stream()
-            .filter(view -> !view.shard().isChild() || view.group().primary() != null || all.stream().anyMatch(parent -> hasSplitOff(parent, view.shard())))
+            .filter(view ->
+                !view.shard().isChild()
+                    || view.group().primary() != null
+                    || all.stream().anyMatch(parent -> hasSplitOff(parent, view.shard())))
             .toList();
     return owners.stream().map(view -> withoutChild(view, owners)).toList();
   }
 
   private static boolean hasSplitOff(ShardView parent, MapShard child) {
-String keptEnd = "-" + (child.range().first() - 1);
-return parent.shard().number() == child.parent() && parent.group().members().stream().anyMatch(copy -> copy.field("slot_range").endsWith(keptEnd));
-}
+    String keptEnd = "-" + (child.range().first() - 1);
+    return parent.shard().number() == child.parent()
+        && parent.group().members().stream()
+            .anyMatch(copy -> copy.field("slot_range").endsWith(keptEnd));
+  }
 
-private static ShardView withoutChild(ShardView parent, List<ShardView> owners) {
+  private static ShardView withoutChild(ShardView parent, List<ShardView> owners) {
     MapShard shard = parent.shard();
     for (ShardView child : owners) {
       if (child.shard().parent() == shard.number()) {

@@ -37,6 +37,8 @@ record EffectText(int maxValueBytes) {
       case EffectRecord.HashSetExpiry e ->
           with(named("set expiry of field", e), e.field()) + ", " + expiry(e.expiresAtMs());
       case EffectRecord.HashExpire e -> named("expire fields", e) + ", " + e.count();
+      case EffectRecord.HashWatermark e ->
+          named("expire fields by time", e) + ", " + expiry(e.timeMs());
       case EffectRecord.SetAdd e -> with(named("add member", e), e.member());
       case EffectRecord.SetRemove e -> with(named("remove member", e), e.member());
       case EffectRecord.ZSetPut e ->

@@ -71,7 +71,8 @@ final class ChangingClusterTest {
   }
 
   @Test
-  void childOfASplitOwnsItsSlotsOnceItServesOrItsParentHasGivenThemUp() throws MalformedMapException {
+  void childOfASplitOwnsItsSlotsOnceItServesOrItsParentHasGivenThemUp()
+      throws MalformedMapException {
     ShardView parent =
         survey("n1:1:copy:copy,n2:1:copy:copy,n3:1:voter:voter", "n1,n2").shards().getFirst();
     MapShard child =
@@ -91,9 +92,25 @@ final class ChangingClusterTest {
         .extracting(view -> view.shard().range().toString())
         .containsExactly("0-8191", "8192-16383");
 
-MemberView split = new MemberView(parent.group().primary().member(), Map.of("member_role", "primary", "primary_serves", "1", "epoch", "5", "slot_range", "0-8191"), "");
-List<ShardView> owners = ClusterSurvey.owners(List.of(new ShardView(parent.shard(), new GroupSurvey(List.of(split))), cloning));
-assertThat(owners).extracting(view -> view.shard().range() + " " + (view.group().primary() != null)).containsExactly("0-8191 true", "8192-16383 false");
+    MemberView split =
+        new MemberView(
+            parent.group().primary().member(),
+            Map.of(
+                "member_role",
+                "primary",
+                "primary_serves",
+                "1",
+                "epoch",
+                "5",
+                "slot_range",
+                "0-8191"),
+            "");
+    List<ShardView> owners =
+        ClusterSurvey.owners(
+            List.of(new ShardView(parent.shard(), new GroupSurvey(List.of(split))), cloning));
+    assertThat(owners)
+        .extracting(view -> view.shard().range() + " " + (view.group().primary() != null))
+        .containsExactly("0-8191 true", "8192-16383 false");
   }
 
   @Test

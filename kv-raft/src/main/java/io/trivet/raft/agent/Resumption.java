@@ -1,19 +1,19 @@
 package io.trivet.raft.agent;
 
-import io.trivet.raft.SplitRecord;
-import io.trivet.raft.group.SplitRule;
-import io.trivet.raft.Member;
 import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.CopyReport;
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.Proposal;
+import io.trivet.raft.SplitRecord;
 import io.trivet.raft.group.Lineage;
 import io.trivet.raft.group.ResumeRule;
 import io.trivet.raft.group.ResumeRule.Action;
 import io.trivet.raft.group.ResumeWait;
+import io.trivet.raft.group.SplitRule;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -98,12 +98,12 @@ final class Resumption {
       return;
     }
     Proposal founding = foundingForLostClone(nowNs);
-if (founding != null) {
-LOG.warn("this copy lost the slots of a split in a restart; bootstrapping the new shard");
-propose(founding);
-return;
-}
-switch (next()) {
+    if (founding != null) {
+      LOG.warn("this copy lost the slots of a split in a restart; bootstrapping the new shard");
+      propose(founding);
+      return;
+    }
+    switch (next()) {
       case Action.NONE -> waiting = null;
       case Action.REPORT -> report(config.at());
       case Action.RESUME -> {
@@ -119,18 +119,23 @@ switch (next()) {
     }
   }
 
-  /// Without persistence, a restart loses the clone of a split. If no other clone bootstraps the child, this proposes what the lost one would have. The group then fails over to a surviving clone, or resumes empty, as if the restart had come a moment later.
-private @Nullable Proposal foundingForLostClone(long nowNs) {
-GroupConfig parent = candidacy.parent();
-if (parent == null || promises.known().epoch() != 0 || !world.replica().isVolatile() || nowNs - comparedSinceNs < COMPARE_NS) {
-return null;
-}
-SplitRecord split = SplitRule.founding(parent, world.self()).split();
-Member lost = split.clones().find(world.self().node());
-return lost == null || split.names(world.self()) ? null : SplitRule.founding(parent, lost);
-}
+  /// Without persistence, a restart loses the clone of a split. If no other clone bootstraps the
+  /// child, this proposes what the lost one would have. The group then fails over to a surviving
+  /// clone, or resumes empty, as if the restart had come a moment later.
+  private @Nullable Proposal foundingForLostClone(long nowNs) {
+    GroupConfig parent = candidacy.parent();
+    if (parent == null
+        || promises.known().epoch() != 0
+        || !world.replica().isVolatile()
+        || nowNs - comparedSinceNs < COMPARE_NS) {
+      return null;
+    }
+    SplitRecord split = SplitRule.founding(parent, world.self()).split();
+    Member lost = split.clones().find(world.self().node());
+    return lost == null || split.names(world.self()) ? null : SplitRule.founding(parent, lost);
+  }
 
-private ResumeRule.Step next() {
+  private ResumeRule.Step next() {
     LocalReplica replica = world.replica();
     GroupConfig config = promises.known();
     boolean isEnabled = world.settings().resumes().getAsBoolean();

@@ -1,6 +1,5 @@
 package io.trivet.raft.agent;
 
-import java.util.function.Predicate;
 import static io.trivet.raft.Configs.A;
 
 import io.trivet.raft.AckLevel;
@@ -14,12 +13,13 @@ import io.trivet.raft.group.GroupConfigMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Decides at once, except on nominations, which it only keeps.
 final class DecidingQuorum implements ConfigQuorum {
   final List<Proposal> nominations = new ArrayList<>();
   GroupConfig config = pairThatCanReport();
-Predicate<Proposal> keeps = Proposal::beginsEpoch;
+  Predicate<Proposal> keeps = Proposal::beginsEpoch;
   private Consumer<GroupConfig> watcher = _ -> {};
 
   private static GroupConfig pairThatCanReport() {

@@ -1,9 +1,5 @@
 package io.trivet.raft.agent;
 
-import io.trivet.raft.group.Lineage;
-import io.trivet.raft.Shards;
-import io.trivet.raft.Member;
-import io.trivet.raft.Incarnation;
 import static io.trivet.raft.Configs.A;
 import static io.trivet.raft.Configs.B;
 import static io.trivet.raft.Configs.member;
@@ -11,9 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.Incarnation;
 import io.trivet.raft.LogPosition;
+import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.Proposal;
+import io.trivet.raft.Shards;
+import io.trivet.raft.group.Lineage;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ final class VolatileResumeTest {
 
   @Test
   void partlyRefilledCopyResumesOnlyWhenTheOthersAreEmpty() {
-start(member(B, 1, 2));
+    start(member(B, 1, 2));
     quorum.propose(
         new Proposal.Report(quorum.config.at(), member(A), new LogPosition(0, 0), true), _ -> {});
 
@@ -42,35 +42,54 @@ start(member(B, 1, 2));
     assertThat(quorum.nominations).hasSize(1);
   }
 
-@Test
-void theChildOfASplitResumesAfterAllItsClonesWereLost() {
-quorum.config = GroupConfig.NONE;
-staleCopies = List.of();
-start(restartedClone(B)).foundChild(Shards.after(Shards.PAIR, Shards.split(Shards.PAIR)));
-pass(4_000);
-assertThat(quorum.nominations).as("while another clone may bootstrap it").isEmpty();
+  @Test
+  void theChildOfASplitResumesAfterAllItsClonesWereLost() {
+    quorum.config = GroupConfig.NONE;
+    staleCopies = List.of();
+    start(restartedClone(B)).foundChild(Shards.after(Shards.PAIR, Shards.split(Shards.PAIR)));
+    pass(4_000);
+    assertThat(quorum.nominations).as("while another clone may bootstrap it").isEmpty();
 
-quorum.keeps = Proposal.Resume.class::isInstance;
-pass(3_000);
-assertThat(quorum.config.inSync()).isEqualTo(Shards.CLONES);
-assertThat(quorum.nominations).as("before the other copy has reported").isEmpty();
+    quorum.keeps = Proposal.Resume.class::isInstance;
+    pass(3_000);
+    assertThat(quorum.config.inSync()).isEqualTo(Shards.CLONES);
+    assertThat(quorum.nominations).as("before the other copy has reported").isEmpty();
 
-quorum.propose(new Proposal.Report(quorum.config.at(), restartedClone(A), LogPosition.START, true, true), _ -> {});
-pass(2_000);
-assertThat(Shards.after(quorum.config, quorum.nominations.getFirst()).vouchesFor(restartedClone(B))).isTrue();
-}
+    quorum.propose(
+        new Proposal.Report(quorum.config.at(), restartedClone(A), LogPosition.START, true, true),
+        _ -> {});
+    pass(2_000);
+    assertThat(
+            Shards.after(quorum.config, quorum.nominations.getFirst())
+                .vouchesFor(restartedClone(B)))
+        .isTrue();
+  }
 
-private static Member restartedClone(NodeId node) {
-Incarnation lost = Shards.cloneOn(node).incarnation();
-return new Member(node, new Incarnation(Incarnation.renewedOnSameDisk(lost.storageId(), new Random(1)), lost.bootId()));
-}
+  private static Member restartedClone(NodeId node) {
+    Incarnation lost = Shards.cloneOn(node).incarnation();
+    return new Member(
+        node,
+        new Incarnation(
+            Incarnation.renewedOnSameDisk(lost.storageId(), new Random(1)), lost.bootId()));
+  }
 
-private GroupAgent start(Member self) {
-AgentSettings settings = new AgentSettings(List.of(A, B), CommitPolicy.DEFAULT, AgentTimes.DEFAULT, () -> true, () -> true);
-GroupAgent agent = new GroupAgent(settings, self, quorum, new Copy(), new BareListener(), clock, new Random(1), _ -> false);
-agent.start();
-return agent;
-}
+  private GroupAgent start(Member self) {
+    AgentSettings settings =
+        new AgentSettings(
+            List.of(A, B), CommitPolicy.DEFAULT, AgentTimes.DEFAULT, () -> true, () -> true);
+    GroupAgent agent =
+        new GroupAgent(
+            settings,
+            self,
+            quorum,
+            new Copy(),
+            new BareListener(),
+            clock,
+            new Random(1),
+            _ -> false);
+    agent.start();
+    return agent;
+  }
 
   private void pass(int ms) {
     for (int passedMs = 0; passedMs < ms; passedMs += TICK_MS) {
@@ -82,12 +101,12 @@ return agent;
   private final class Copy extends IdleReplica {
     private final boolean isEmpty = quorum.config.epoch() == 0;
 
-@Override
-public Lineage lineage() {
-return isEmpty ? new Lineage(List.of(), 0) : super.lineage();
-}
+    @Override
+    public Lineage lineage() {
+      return isEmpty ? new Lineage(List.of(), 0) : super.lineage();
+    }
 
-@Override
+    @Override
     public boolean isVolatile() {
       return true;
     }

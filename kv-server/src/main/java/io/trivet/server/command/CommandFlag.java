@@ -65,8 +65,8 @@ public enum CommandFlag {
   /// Does the same in a transaction whichever session of the cluster executes that.
   ANY_SESSION,
   /// Uses no data, and changes at most the names of its client, so its transaction can restart.
-REPEATABLE,
-/// Later commands are queued until EXEC.
+  REPEATABLE,
+  /// Later commands are queued until EXEC.
   OPENS_TRANSACTION,
   /// Sets the access clocks of its keys also for a client whose commands leave them.
   ALWAYS_TOUCHES;

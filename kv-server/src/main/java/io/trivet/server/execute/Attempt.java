@@ -1,6 +1,5 @@
 package io.trivet.server.execute;
 
-import org.jspecify.annotations.Nullable;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CallingScript;
 import io.trivet.server.command.CommandFlag;
@@ -25,6 +24,7 @@ import io.trivet.storage.txn.ReadOnlyException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Commands that are executed one after another in one transaction of the keyspace: what MULTI has
 /// queued, and what scripts call. With scripts it is an attempt, which may be taken back and made
@@ -53,8 +53,8 @@ public final class Attempt {
   private final List<Runnable> untold = new ArrayList<>();
   private final ScriptLimits limits;
   private int scriptCount;
-private boolean isRepeatable = true;
-private @Nullable Runnable restoreNames;
+  private boolean isRepeatable = true;
+  private @Nullable Runnable restoreNames;
 
   /// @param foundNoRoom whether its request has waited for memory in vain
   public Attempt(
@@ -131,15 +131,15 @@ private @Nullable Runnable restoreNames;
     txn.takeBack();
     session.select(database);
     session.dropPublications();
-if (restoreNames != null) {
-restoreNames.run();
-}
-}
+    if (restoreNames != null) {
+      restoreNames.run();
+    }
+  }
 
-/// Whether [#takeBack] leaves no trace of the queued commands that have run so far.
-boolean isRepeatable() {
-return isRepeatable;
-}
+  /// Whether [#takeBack] leaves no trace of the queued commands that have run so far.
+  boolean isRepeatable() {
+    return isRepeatable;
+  }
 
   /// Executes a command that a client has queued. Its error is its reply.
   ///
@@ -152,10 +152,10 @@ return isRepeatable;
     CommandSpec spec = transaction.queued().get(index).spec();
     Request request = transaction.queued().get(index).request();
     isRepeatable &= QueueExecution.isRepeatable(spec);
-if (restoreNames == null && spec.has(CommandFlag.REPEATABLE)) {
-restoreNames = session.traits().saveNames();
-}
-CommandError denied = Permissions.refusalAtExec(spec, request, session);
+    if (restoreNames == null && spec.has(CommandFlag.REPEATABLE)) {
+      restoreNames = session.traits().saveNames();
+    }
+    CommandError denied = Permissions.refusalAtExec(spec, request, session);
     long startedNs = services.clock().monotonicNs();
     Reply reply =
         denied != null

@@ -171,6 +171,9 @@ public final class QueueExecution {
 
   /// Whether the command may be taken back and repeated unnoticed.
   public static boolean isRepeatable(CommandSpec spec) {
-    return spec.usesKeyspace() || spec.selectsDatabase() || CommandTraits.publishes(spec) || spec.has(CommandFlag.REPEATABLE);
+    return spec.usesKeyspace()
+        || spec.selectsDatabase()
+        || CommandTraits.publishes(spec)
+        || spec.has(CommandFlag.REPEATABLE);
   }
 }

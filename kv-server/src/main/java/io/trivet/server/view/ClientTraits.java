@@ -45,18 +45,18 @@ public final class ClientTraits {
   }
 
   /// Returns an action that restores the present name and library.
-public Runnable saveNames() {
-Bytes savedName = name;
-Bytes savedLibrary = libraryName;
-Bytes savedVersion = libraryVersion;
-return () -> {
-name = savedName;
-libraryName = savedLibrary;
-libraryVersion = savedVersion;
-};
-}
+  public Runnable saveNames() {
+    Bytes savedName = name;
+    Bytes savedLibrary = libraryName;
+    Bytes savedVersion = libraryVersion;
+    return () -> {
+      name = savedName;
+      libraryName = savedLibrary;
+      libraryVersion = savedVersion;
+    };
+  }
 
-/// Whether the client is spared when clients are closed for memory.
+  /// Whether the client is spared when clients are closed for memory.
   public boolean isKeptFromEviction() {
     return isKeptFromEviction;
   }

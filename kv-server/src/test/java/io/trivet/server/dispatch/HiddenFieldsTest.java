@@ -58,6 +58,7 @@ final class HiddenFieldsTest {
   @Test
   void everyCommandSkipsTheExpiredFields() {
     try (NodeFixture node = new NodeFixture(AllCommands.declared())) {
+      node.allowFormat4();
       NodeClient client = node.connect();
       client.ask("HSET", "plain", "live", "1");
       client.ask("HSET", "backlog", "live", "1");

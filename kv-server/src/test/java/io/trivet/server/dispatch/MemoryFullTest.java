@@ -125,10 +125,10 @@ final class MemoryFullTest {
         "COPY large new",
         "MULTI;COPY large new;EXEC",
         "MULTI;DBSIZE;COPY large new;EXEC",
-"MULTI;PING;ECHO a;TIME;INFO server;CONFIG GET port;COPY large new;EXEC",
-"MULTI;CLIENT ID;CLIENT INFO;CLIENT LIST;DBSIZE;COPY large new;EXEC",
-"MULTI;CLIENT SETINFO lib-name a;EVAL redis.call('COPY','large','new') 0;EXEC",
-"MULTI;COPY large new;CLIENT NO-EVICT ON;EXEC",
+        "MULTI;PING;ECHO a;TIME;INFO server;CONFIG GET port;COPY large new;EXEC",
+        "MULTI;CLIENT ID;CLIENT INFO;CLIENT LIST;DBSIZE;COPY large new;EXEC",
+        "MULTI;CLIENT SETINFO lib-name a;EVAL redis.call('COPY','large','new') 0;EXEC",
+        "MULTI;COPY large new;CLIENT NO-EVICT ON;EXEC",
         "EVAL redis.call('COPY','large','new') 0",
         "EVAL redis.call('DBSIZE')redis.call('COPY','large','new') 0",
         "SORT list ALPHA STORE new"
@@ -176,14 +176,14 @@ final class MemoryFullTest {
         .isEqualTo("-EXECABORT Transaction discarded because of: " + REFUSAL.substring(1));
   }
 
-@Test
-void aTransactionThatWaitsRenamesItsClientOnce() {
-node.memoryRoomOnDemand(8 * LARGE_BYTES, _ -> {});
-client.ask("MULTI");
-client.ask("CLIENT", "GETNAME");
-client.ask("CLIENT", "SETNAME", "new");
-client.ask("SETRANGE", "k", "199999", "x");
-assertThat(client.ask("EXEC")).isEqualTo("*3\r\n$-1\r\n+OK\r\n:200000\r\n");
-assertThat(client.ask("CLIENT", "GETNAME")).isEqualTo("$3\r\nnew\r\n");
-}
+  @Test
+  void aTransactionThatWaitsRenamesItsClientOnce() {
+    node.memoryRoomOnDemand(8 * LARGE_BYTES, _ -> {});
+    client.ask("MULTI");
+    client.ask("CLIENT", "GETNAME");
+    client.ask("CLIENT", "SETNAME", "new");
+    client.ask("SETRANGE", "k", "199999", "x");
+    assertThat(client.ask("EXEC")).isEqualTo("*3\r\n$-1\r\n+OK\r\n:200000\r\n");
+    assertThat(client.ask("CLIENT", "GETNAME")).isEqualTo("$3\r\nnew\r\n");
+  }
 }

@@ -97,7 +97,9 @@ final class PagedCommandsTest {
       commands.add(command(random));
     }
     if (kind == 0) {
-      commands.add(random.nextInt(commands.size()), random.nextInt(4) == 0 ? "CLIENT NO-EVICT ON" : "INCR n");
+      commands.add(
+          random.nextInt(commands.size()),
+          random.nextInt(4) == 0 ? "CLIENT NO-EVICT ON" : "INCR n");
       commands.addFirst("MULTI");
       commands.add("EXEC");
       return commands;

@@ -176,11 +176,13 @@ final class ReservedKeysTest {
     for (String last : List.of("INCR k", "FLUSHDB", "EVAL return(redis.call('INCR','k')) 0")) {
       for (String first : List.of("EXISTS free", "CLIENT SETNAME changed", "CLIENT NO-EVICT ON")) {
         client.ask("CLIENT", "SETNAME", "before");
-client.ask("CLIENT", "NO-EVICT", "OFF");
+        client.ask("CLIENT", "NO-EVICT", "OFF");
         Reservation reservation = reserve("k", SHARED);
         assertThat(exec(client, first, "INCR free", last)).as(last).isEmpty();
         assertThat(other.ask("GET", "free")).as(last).isEqualTo(NIL);
-        assertThat(other.ask("CLIENT", "LIST")).as(last).doesNotContain("changed", "flags=e", "flags=xe");
+        assertThat(other.ask("CLIENT", "LIST"))
+            .as(last)
+            .doesNotContain("changed", "flags=e", "flags=xe");
         reservation.release();
         node.settle();
         assertThat(client.take()).as(last).matches("\\*3\r\n(:0|\\+OK)\r\n:1\r\n(:1|\\+OK)\r\n");
@@ -200,21 +202,21 @@ client.ask("CLIENT", "NO-EVICT", "OFF");
     assertThat(client.take()).isEqualTo("$3\r\njob\r\n");
   }
 
-/// The holder may have extended the key's expiry in time, and then the key has never been absent.
-@Test
-void aScanPassesALongReservationUnlessItsKeyIsDue() {
-for (String scan : List.of("KEYS *", "SCAN 0", "RANDOMKEY")) {
-client.ask("SET", "k", "1", "PX", "100");
-Reservation reservation = reserve("k", EXCLUSIVE);
-reservation.allowScans(true);
-assertThat(client.ask(scan.split(" "))).contains("k");
-node.clock().advanceMs(100);
-assertThat(client.ask(scan.split(" "))).as(scan).isEmpty();
-reservation.release();
-node.settle();
-assertThat(client.take()).isNotEmpty().doesNotContain("k");
-}
-}
+  /// The holder may have extended the key's expiry in time, and then the key has never been absent.
+  @Test
+  void aScanPassesALongReservationUnlessItsKeyIsDue() {
+    for (String scan : List.of("KEYS *", "SCAN 0", "RANDOMKEY")) {
+      client.ask("SET", "k", "1", "PX", "100");
+      Reservation reservation = reserve("k", EXCLUSIVE);
+      reservation.allowScans(true);
+      assertThat(client.ask(scan.split(" "))).contains("k");
+      node.clock().advanceMs(100);
+      assertThat(client.ask(scan.split(" "))).as(scan).isEmpty();
+      reservation.release();
+      node.settle();
+      assertThat(client.take()).isNotEmpty().doesNotContain("k");
+    }
+  }
 
   private Reservation reserve(String key, LockMode mode) {
     Reservation reservation = node.reservations().tryReserve(claim(key, mode));

@@ -15,6 +15,7 @@ import io.trivet.storage.table.Loan;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.RowLocation;
 import io.trivet.storage.value.StreamValue;
 import java.util.ArrayDeque;
@@ -176,6 +177,7 @@ final class DirtyBatch implements DirtySink {
         place.space() == Space.STAGING_ID
             || (place.space() == Space.RECORDS_ID
                 && place.slot() == TransactionRecords.PROGRESS_SLOT);
+    needsFormat4 |= collection instanceof HashValue hash && hash.watermarkMs() != HashValue.NEVER;
     int at = rows.put(key.array(), key.length(), EntryRow.HEADER_BYTES + content.length());
     EntryRow.writeHeader(rows.array(), at, entryVersion, kind, expiresAtMs);
     Native.copyOut(content.address(), rows.array(), at + EntryRow.HEADER_BYTES, content.length());

@@ -1,9 +1,9 @@
 package io.trivet.storage.checkpoint;
 
-import java.util.function.BooleanSupplier;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.txn.KeyspaceTxn;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /// The stable sequence of a log, for committed and applied positions that others decide.
@@ -18,7 +18,7 @@ public final class LogProgress implements StableSequence {
   private final GroupLog log;
   private final LongSupplier committedSequence;
   private final LongSupplier appliedSequence;
-private final BooleanSupplier isWriting;
+  private final BooleanSupplier isWriting;
 
   /// Of a node that applies before it appends.
   public LogProgress(GroupLog log, LongSupplier committedSequence) {
@@ -28,15 +28,19 @@ private final BooleanSupplier isWriting;
   /// @param appliedSequence up to where the keyspace shows the log; anything above the log's end if
   ///   it shows it all
   public LogProgress(GroupLog log, LongSupplier committedSequence, LongSupplier appliedSequence) {
-this(log, committedSequence, appliedSequence, () -> false);
-}
+    this(log, committedSequence, appliedSequence, () -> false);
+  }
 
-/// @param isWriting whether the node is a primary that takes writes
-public LogProgress(GroupLog log, LongSupplier committedSequence, LongSupplier appliedSequence, BooleanSupplier isWriting) {
+  /// @param isWriting whether the node is a primary that takes writes
+  public LogProgress(
+      GroupLog log,
+      LongSupplier committedSequence,
+      LongSupplier appliedSequence,
+      BooleanSupplier isWriting) {
     this.log = log;
     this.committedSequence = committedSequence;
     this.appliedSequence = appliedSequence;
-this.isWriting = isWriting;
+    this.isWriting = isWriting;
   }
 
   /// The state before the first frame is committed from the start, by a sequence of its own
@@ -56,11 +60,13 @@ this.isWriting = isWriting;
   }
 
   @Override
-public boolean expectsCommit() {
-return isWriting.getAsBoolean() && !log.isDiskFull() && committedSequence.getAsLong() < log.appendedSequence();
-}
+  public boolean expectsCommit() {
+    return isWriting.getAsBoolean()
+        && !log.isDiskFull()
+        && committedSequence.getAsLong() < log.appendedSequence();
+  }
 
-@Override
+  @Override
   public int epochOf(long sequence) {
     return log.epochs().epochOf(sequence);
   }

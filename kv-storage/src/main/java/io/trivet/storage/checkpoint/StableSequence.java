@@ -15,10 +15,11 @@ public interface StableSequence {
   /// The lower of the committed and the durable end; grows.
   long stableSequence();
 
-  /// Whether frames are uncommitted on a primary that can commit them. A standby may have to apply its whole WAL first.
-boolean expectsCommit();
+  /// Whether frames are uncommitted on a primary that can commit them. A standby may have to apply
+  /// its whole WAL first.
+  boolean expectsCommit();
 
-/// The epoch of the frame that ends at `sequence`.
+  /// The epoch of the frame that ends at `sequence`.
   int epochOf(long sequence);
 
   /// The newest epoch that this node has begun.

@@ -91,6 +91,7 @@ public final class EffectDecoder {
       case HASH_REMOVE -> new EffectRecord.HashRemove(space, key, bytes());
       case HASH_SET_EXPIRY -> new EffectRecord.HashSetExpiry(space, key, varLong(), bytes());
       case HASH_EXPIRE -> new EffectRecord.HashExpire(space, key, integer());
+      case HASH_WATERMARK -> new EffectRecord.HashWatermark(space, key, varLong());
       case SET_ADD -> new EffectRecord.SetAdd(space, key, bytes());
       case SET_REMOVE -> new EffectRecord.SetRemove(space, key, bytes());
       case ZSET_PUT -> new EffectRecord.ZSetPut(space, key, score(), bytes());

@@ -75,6 +75,9 @@ public sealed interface EffectRecord {
   /// So many fields have expired: the first in the order of their times, then of their bytes.
   record HashExpire(int space, Bytes key, int count) implements EffectRecord {}
 
+  /// All fields with a time up to this one have expired; [HashExpire] removes them later.
+  record HashWatermark(int space, Bytes key, long timeMs) implements EffectRecord {}
+
   record SetAdd(int space, Bytes key, Bytes member) implements EffectRecord {}
 
   record SetRemove(int space, Bytes key, Bytes member) implements EffectRecord {}

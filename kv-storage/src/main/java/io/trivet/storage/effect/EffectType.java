@@ -23,6 +23,7 @@ package io.trivet.storage.effect;
 ///  TRANSFER        move u8 | expiry varlong | source's space varlong | source's key
 ///                                             (from peer version 3 on)
 ///  APPEND_CHUNK    bytes, see ValueChunk      (from peer version 4 on)
+///  HASH_WATERMARK  expiry varlong             (from peer version 4 on)
 ///  STREAM_CHANGE   see StreamChanges
 ///  ASSIGN_SPACE    database varlong           (its space is the one of the effect, its key empty)
 ///  DIGEST_MARK     slot varlong | hash seed u64 | from order varlong | to order varlong
@@ -79,7 +80,8 @@ public enum EffectType {
   LIST_REMOVE_AT(25),
   TRANSFER(26),
   DEPENDS_ON(27),
-  APPEND_CHUNK(28);
+  APPEND_CHUNK(28),
+  HASH_WATERMARK(29);
 
   /// Is added to the code where the key is one that the frame has named before.
   static final int NAMED_BEFORE = 0x80;

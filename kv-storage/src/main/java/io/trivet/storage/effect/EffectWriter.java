@@ -159,6 +159,11 @@ public final class EffectWriter {
     frame.putVarLong(count);
   }
 
+  public void hashWatermark(FrameKey key, long timeMs) {
+    start(EffectType.HASH_WATERMARK, key, 0);
+    frame.putVarLong(timeMs);
+  }
+
   public void zsetPut(FrameKey key, double score, Bytes member) {
     start(EffectType.ZSET_PUT, key, member.length());
     frame.putLong(Double.doubleToRawLongBits(score));

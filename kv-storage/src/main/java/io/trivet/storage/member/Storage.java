@@ -1,6 +1,5 @@
 package io.trivet.storage.member;
 
-import io.trivet.storage.checkpoint.RecoveryCheckpointer;
 import io.trivet.storage.Interlude;
 import io.trivet.storage.checkpoint.CheckpointCopy;
 import io.trivet.storage.checkpoint.CheckpointListener;
@@ -9,6 +8,7 @@ import io.trivet.storage.checkpoint.CheckpointReport;
 import io.trivet.storage.checkpoint.CheckpointThread;
 import io.trivet.storage.checkpoint.Checkpointer;
 import io.trivet.storage.checkpoint.LogProgress;
+import io.trivet.storage.checkpoint.RecoveryCheckpointer;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.cold.ReadPool;
@@ -194,7 +194,8 @@ public final class Storage implements AutoCloseable {
               clock,
               loaders,
               signals,
-              new StartRoom(memory, options.maxMemoryBytes(), random).withCheckpoints(new RecoveryCheckpointer(options.checkpoint(), clock)));
+              new StartRoom(memory, options.maxMemoryBytes(), random)
+                  .withCheckpoints(new RecoveryCheckpointer(options.checkpoint(), clock)));
       AccessHistoryFile.load(directory.path(), recovery.keyspace(), clock.wallMs());
       ReadPool standbyLoaders = loaders("standby-load", options, clock);
       Storage storage =
@@ -451,7 +452,7 @@ public final class Storage implements AutoCloseable {
   private Background prepare(LongSupplier toldSequence, BooleanSupplier mayWrite) {
     LongSupplier committed = recovery.isLogAnew() ? withAllRecovered(toldSequence) : toldSequence;
     committedSequence = committed;
-BooleanSupplier isWriting = () -> standby.isPrimary() && mayWrite.getAsBoolean();
+    BooleanSupplier isWriting = () -> standby.isPrimary() && mayWrite.getAsBoolean();
     Checkpointer made =
         new Checkpointer(
             keyspace(),

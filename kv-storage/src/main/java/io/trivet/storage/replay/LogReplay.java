@@ -1,7 +1,5 @@
 package io.trivet.storage.replay;
 
-import java.util.Map;
-import java.util.HashMap;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.effect.CorruptEffectException;
 import io.trivet.storage.effect.EffectDecoder;
@@ -17,8 +15,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 
 /// Applies frames of the log to the keyspace, over an image in which some entries may be newer than
 /// others: at the start, and where a part of the keyspace is made anew.
@@ -39,8 +39,8 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
   /// From here on the effects of a frame are decoded one after another.
   private static final int LARGE_BYTES = 1 << 20;
 
-/// The least that the first edit of a string counts for: it may load the string.
-private static final int EDITED_STRING_BYTES = 16 << 10;
+  /// The least that the first edit of a string counts for: it may load the string.
+  private static final int EDITED_STRING_BYTES = 16 << 10;
 
   private final OwnedTxn txn;
   private final EffectApplier applier;
@@ -49,11 +49,11 @@ private static final int EDITED_STRING_BYTES = 16 << 10;
   private final Runnable makeRoom;
   private final List<Frame> gathered = new ArrayList<>();
   private final StringPutReader put = new StringPutReader();
-  
-/// The estimated lengths of recently edited strings, by the hash code of their keys.
-private final Map<Integer, Long> stringLengths = new HashMap<>();
 
-private long gatheredBytes;
+  /// The estimated lengths of recently edited strings, by the hash code of their keys.
+  private final Map<Integer, Long> stringLengths = new HashMap<>();
+
+  private long gatheredBytes;
   private long bytes;
 
   /// A replay while others see to it that memory has room.
@@ -121,33 +121,34 @@ private long gatheredBytes;
     }
     gathered.add(new Frame(sequence, effects));
     gatheredBytes += payloadBytes;
-for (EffectRecord effect : effects) {
-gatheredBytes += EFFECT_BYTES + growthBytes(effect);
-}
+    for (EffectRecord effect : effects) {
+      gatheredBytes += EFFECT_BYTES + growthBytes(effect);
+    }
     if (gathered.size() >= GATHERED_FRAMES || gatheredBytes >= GATHERED_BYTES) {
       finish();
     }
   }
 
   /// Estimates the memory that an effect adds beyond its own bytes, as a SETBIT or COPY does.
-private long growthBytes(EffectRecord effect) {
-if (!(effect instanceof EffectRecord.PutRange range)) {
-return effect instanceof EffectRecord.Transfer ? GATHERED_BYTES : 0;
-}
-if (stringLengths.size() >= GATHERED_FRAMES) {
-forgetStringLengths();
-}
-int key = range.key().hashCode();
-long known = stringLengths.getOrDefault(key, 0L);
-return stringLengths.merge(key, Math.max(EDITED_STRING_BYTES, range.offset()), Math::max) - known;
-}
+  private long growthBytes(EffectRecord effect) {
+    if (!(effect instanceof EffectRecord.PutRange range)) {
+      return effect instanceof EffectRecord.Transfer ? GATHERED_BYTES : 0;
+    }
+    if (stringLengths.size() >= GATHERED_FRAMES) {
+      forgetStringLengths();
+    }
+    int key = range.key().hashCode();
+    long known = stringLengths.getOrDefault(key, 0L);
+    return stringLengths.merge(key, Math.max(EDITED_STRING_BYTES, range.offset()), Math::max)
+        - known;
+  }
 
-/// Edited strings may have left memory.
-void forgetStringLengths() {
-stringLengths.clear();
-}
+  /// Edited strings may have left memory.
+  void forgetStringLengths() {
+    stringLengths.clear();
+  }
 
-private void applyLarge(long sequence, long address, int payloadBytes) throws IOException {
+  private void applyLarge(long sequence, long address, int payloadBytes) throws IOException {
     finish();
     try {
       if (put.read(address, payloadBytes)) {

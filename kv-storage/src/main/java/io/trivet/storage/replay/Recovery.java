@@ -87,19 +87,21 @@ public record Recovery(
       BulkLoad loads =
           new BulkLoad(keyspace, store, room.forReads(keyspace, clock), loaders, clock);
       long redoSequence = manifest.redoSequence();
-long replayedBytes;
-try (var replay = new RecoveryReplay(keyspace, store, manifest, storedSequence, loads, room)) {
+      long replayedBytes;
+      try (var replay =
+          new RecoveryReplay(keyspace, store, manifest, storedSequence, loads, room)) {
         log = GroupLog.open(wal, logOptions, redoSequence, storedSequence, replay, listener);
         checkLineage(store, manifest, log);
-manifest = replay.finish(log);
-storedSequence = Math.max(storedSequence, manifest.redoSequence());
+        manifest = replay.finish(log);
+        storedSequence = Math.max(storedSequence, manifest.redoSequence());
         replayedBytes = replay.bytes();
       }
       keyspace.hasOlderPeers(false);
       store.compact();
       StartReport report =
           new StartReport(
-              isFresh, redoSequence,
+              isFresh,
+              redoSequence,
               keys(keyspace),
               replayedBytes,
               loads.loadedKeys(),

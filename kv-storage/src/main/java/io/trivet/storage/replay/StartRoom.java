@@ -1,14 +1,14 @@
 package io.trivet.storage.replay;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.trivet.storage.cold.ReadRoom;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.MemoryShare;
 import io.trivet.storage.time.Clock;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// Memory for what a start reads because the log names it; a [Truncation] is a start of some keys.
 ///
@@ -21,11 +21,11 @@ public final class StartRoom {
   private static final int SAMPLES = 16;
   private static final int MUCH_SHIFT = 6;
 
-/// A running member holds up to a quarter more than its limit, so that needs no checkpoint.
-private static final int SLACK_SHIFT = 2;
+  /// A running member holds up to a quarter more than its limit, so that needs no checkpoint.
+  private static final int SLACK_SHIFT = 2;
 
-/// The least growth between two checkpoints, for limits that no checkpoint can meet.
-private static final long MIN_CHECKPOINT_BYTES = 8 << 20;
+  /// The least growth between two checkpoints, for limits that no checkpoint can meet.
+  private static final long MIN_CHECKPOINT_BYTES = 8 << 20;
 
   private final MemoryShare memory;
   private final long maxBytes;
@@ -35,9 +35,9 @@ private static final long MIN_CHECKPOINT_BYTES = 8 << 20;
   private final LongAdder readBytes = new LongAdder();
 
   private long nextBytes;
-private long bytesAfterCheckpoint;
-private volatile boolean isOverfull;
-private @Nullable RecoveryCheckpoints checkpoints;
+  private long bytesAfterCheckpoint;
+  private volatile boolean isOverfull;
+  private @Nullable RecoveryCheckpoints checkpoints;
 
   /// @param memory of this member
   /// @param maxBytes what the operator allows the node; 0: no limit
@@ -48,34 +48,34 @@ private @Nullable RecoveryCheckpoints checkpoints;
   }
 
   /// Lets a recovery write checkpoints; returns this.
-public StartRoom withCheckpoints(RecoveryCheckpoints writer) {
-checkpoints = writer;
-return this;
-}
+  public StartRoom withCheckpoints(RecoveryCheckpoints writer) {
+    checkpoints = writer;
+    return this;
+  }
 
-/// Whether only a checkpoint can bring memory back near its limit.
-boolean isOverfull() {
-return isOverfull;
-}
+  /// Whether only a checkpoint can bring memory back near its limit.
+  boolean isOverfull() {
+    return isOverfull;
+  }
 
-/// Whether a recovery should use [#checkpoints] now.
-boolean isCheckpointDue() {
-return checkpoints != null && checkpoints.isDue(this);
-}
+  /// Whether a recovery should use [#checkpoints] now.
+  boolean isCheckpointDue() {
+    return checkpoints != null && checkpoints.isDue(this);
+  }
 
-RecoveryCheckpoints checkpoints() {
-return Objects.requireNonNull(checkpoints);
-}
+  RecoveryCheckpoints checkpoints() {
+    return Objects.requireNonNull(checkpoints);
+  }
 
-/// Evicts what a checkpoint has just stored, as far as needed.
-synchronized void checkpointed(Keyspace keyspace, long nowMs) {
-nextBytes = 0;
-make(keyspace, nowMs);
-bytesAfterCheckpoint = keyspace.nativeBytes() + heapBytes(keyspace);
-isOverfull = false;
-}
+  /// Evicts what a checkpoint has just stored, as far as needed.
+  synchronized void checkpointed(Keyspace keyspace, long nowMs) {
+    nextBytes = 0;
+    make(keyspace, nowMs);
+    bytesAfterCheckpoint = keyspace.nativeBytes() + heapBytes(keyspace);
+    isOverfull = false;
+  }
 
-/// Room that is made while a collection comes: beside a full heap it may not fit as a whole.
+  /// Room that is made while a collection comes: beside a full heap it may not fit as a whole.
   ReadRoom forReads(Keyspace keyspace, Clock clock) {
     return new ReadRoom() {
       @Override
@@ -130,21 +130,24 @@ isOverfull = false;
       if (freed == 0) {
         long left = keyspace.nativeBytes() + heapBytes(keyspace);
         nextBytes = left + (left >> MUCH_SHIFT);
-isOverfull = left - bytesAfterCheckpoint >= MIN_CHECKPOINT_BYTES && exceedsSlack(left, heapBytes(keyspace));
+        isOverfull =
+            left - bytesAfterCheckpoint >= MIN_CHECKPOINT_BYTES
+                && exceedsSlack(left, heapBytes(keyspace));
         return;
       }
     }
-nextBytes = 0;
-isOverfull = false;
-}
+    nextBytes = 0;
+    isOverfull = false;
+  }
 
-private boolean exceedsSlack(long usedBytes, long heapBytes) {
-long limit = memory.limitBytes(maxBytes, heapBytes);
-long heapLimit = memory.collectionBytes();
-return usedBytes - limit > limit >> SLACK_SHIFT || heapBytes - heapLimit > heapLimit >> SLACK_SHIFT;
-}
+  private boolean exceedsSlack(long usedBytes, long heapBytes) {
+    long limit = memory.limitBytes(maxBytes, heapBytes);
+    long heapLimit = memory.collectionBytes();
+    return usedBytes - limit > limit >> SLACK_SHIFT
+        || heapBytes - heapLimit > heapLimit >> SLACK_SHIFT;
+  }
 
-private boolean isAbove(Keyspace keyspace, long bytes) {
+  private boolean isAbove(Keyspace keyspace, long bytes) {
     long heap = heapBytes(keyspace);
     return keyspace.nativeBytes() + heap + bytes > memory.limitBytes(maxBytes, heap);
   }

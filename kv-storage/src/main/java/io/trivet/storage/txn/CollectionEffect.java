@@ -37,13 +37,17 @@ final class CollectionEffect {
 
   private CollectionEffect() {}
 
-  /// Writes the effect that gives a key this collection, whole or not at all.
+  /// Writes the effect that gives a key this collection, whole or not at all. A hash's watermark
+  /// follows as a second effect.
   static void write(EffectWriter effects, Entry entry, CollectionValue value, long expiresAtMs) {
     long mark = effects.mark();
     boolean isWhole = false;
     try {
       effects.putCollection(entry, value.type(), value.encoding(), expiresAtMs, rowCount(value));
       writeRows(effects, value);
+      if (value instanceof HashValue hash && hash.watermarkMs() != HashValue.NEVER) {
+        effects.hashWatermark(entry, hash.watermarkMs());
+      }
       isWhole = true;
     } finally {
       if (!isWhole) {

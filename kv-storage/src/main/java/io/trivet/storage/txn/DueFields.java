@@ -3,11 +3,11 @@ package io.trivet.storage.txn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.HashValue;
-import io.trivet.storage.value.ValueType;
 import org.jspecify.annotations.Nullable;
 
 /// Bounds the work on the expired fields of a large hash (ADR 0119). A lookup removes them if they
-/// are few. Otherwise commands read through a view that hides them, and active expiry removes them.
+/// are few. Otherwise it raises the hash's watermark (ADR 0128), commands read through a view that
+/// hides them, and active expiry removes them.
 final class DueFields {
   /// Each may be on a page of its own.
   private static final int MAX_REMOVED_FIELDS = 1024;
@@ -29,7 +29,7 @@ final class DueFields {
   /// has hidden them in the entry already, and effects apply to the hash as it is stored.
   static boolean areHidden(KeyspaceTxn txn, HashValue hash) {
     return !hash.isPacked()
-        && isDue(txn, hash.firstExpiryMs())
+        && isDue(txn, hash, hash.firstExpiryMs())
         && !txn.isReadOnly()
         && !txn.isReplay()
         && !txn.isApplyingDraft;
@@ -37,11 +37,12 @@ final class DueFields {
 
   /// Whether this is one of those fields.
   static boolean isHidden(KeyspaceTxn txn, HashValue hash, Bytes field) {
-    return areHidden(txn, hash) && isDue(txn, hash.expiresAtMs(field));
+    return areHidden(txn, hash) && isDue(txn, hash, hash.expiresAtMs(field));
   }
 
-  private static boolean isDue(KeyspaceTxn txn, long expiresAtMs) {
-    return expiresAtMs != HashValue.NEVER && expiresAtMs <= txn.nowMs();
+  private static boolean isDue(KeyspaceTxn txn, HashValue hash, long expiresAtMs) {
+    return expiresAtMs != HashValue.NEVER
+        && expiresAtMs <= Math.max(txn.nowMs(), hash.watermarkMs());
   }
 
   /// A collection as commands read it; null if all its fields are hidden.
@@ -51,16 +52,5 @@ final class DueFields {
       return view.size() == 0 ? null : view;
     }
     return value;
-  }
-
-  /// The number of hidden fields of a live key; 0 if that might need a page from disk.
-  static int hiddenCount(KeyspaceTxn txn, Entry entry) {
-    return entry.kind().hasFieldTimes()
-            && entry.isExpanded()
-            && !entry.hasColdPages()
-            && entry.value(ValueType.HASH) instanceof HashValue hash
-            && areHidden(txn, hash)
-        ? hash.dueCount(txn.nowMs())
-        : 0;
   }
 }

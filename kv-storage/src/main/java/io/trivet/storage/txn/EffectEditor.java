@@ -166,6 +166,7 @@ public final class EffectEditor {
       case EffectRecord.HashSetExpiry e ->
           new HashEditor(txn, entry).expireAt(e.field(), e.expiresAtMs());
       case EffectRecord.HashExpire e -> new HashEditor(txn, entry).expire(e.count());
+      case EffectRecord.HashWatermark e -> new HashEditor(txn, entry).raiseWatermark(e.timeMs());
       case EffectRecord.SetAdd e -> new SetEditor(txn, entry).add(e.member());
       case EffectRecord.SetRemove e -> new SetEditor(txn, entry).remove(e.member());
       case EffectRecord.ZSetPut e -> new ZSetEditor(txn, entry).put(e.member(), e.score());

@@ -289,6 +289,17 @@ final class EntryChanges {
     frame.disownSince(before);
   }
 
+  /// Deletes the due fields of a hash, and leaves their removal to active expiry.
+  void raiseWatermark(Entry entry) {
+    int before = frame.ownBytes();
+    if (txn.undoLog().isKept()) {
+      keepEdited(entry);
+    }
+    new HashEditor(txn, entry).raiseWatermark(txn.nowMs());
+    writeBack(entry);
+    frame.disownSince(before);
+  }
+
   private void discardHeap(Entry entry) {
     if (entry.isExpanded()) {
       ValueType type = entry.kind().type();

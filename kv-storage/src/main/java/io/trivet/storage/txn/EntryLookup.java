@@ -463,8 +463,14 @@ final class EntryLookup implements Keyspace.ReadCounts {
     int due = hash.dueCount(txn.nowMs());
     int limit = DueFields.removalLimit(hash);
     boolean isBackground = mostDueFields != Integer.MAX_VALUE;
-    if (due > limit && due < hash.size() && !isBackground) {
-      return; // commands hide them
+    boolean mayHide = keyspace.allowsFormat4() || hash.watermarkMs() != HashValue.NEVER;
+    if (due > limit && due < hash.size() && !isBackground && mayHide) {
+      if (due > hash.dueCount(hash.watermarkMs())) {
+        reserved.requireChangeable(entry);
+        changes.raiseWatermark(entry);
+        txn.reads().shareAuthorship();
+      }
+      return;
     }
     reserved.requireChangeable(entry);
     if (due > limit && due == hash.size() && !(isBackground && txn.events().namesFields())) {
@@ -472,7 +478,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
       changes.expire(entry);
       keyspace.countExpiredFields(due);
     } else {
-      changes.expireFields(entry, Math.min(limit, mostDueFields));
+      changes.expireFields(entry, isBackground ? Math.min(limit, mostDueFields) : due);
     }
     txn.reads().shareAuthorship();
     txn.events().raise(KeyEvent.HEXPIRED, entry);

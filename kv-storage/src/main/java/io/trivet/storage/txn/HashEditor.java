@@ -53,9 +53,14 @@ public final class HashEditor {
   ///
   /// @param expiresAtMs milliseconds since 1970, behind the transaction's time
   public void expireAt(Bytes field, long expiresAtMs) {
-    require(field, expiresAtMs);
+    // With a clock that is behind the watermark, the field would be deleted at once.
+    long atMs =
+        expiresAtMs <= txn.nowMs() || txn.isReplay()
+            ? expiresAtMs
+            : Math.max(expiresAtMs, value.watermarkMs() + 1);
+    require(field, atMs);
     report(field);
-    setExpiry(field, expiresAtMs);
+    setExpiry(field, atMs);
   }
 
   private void setExpiry(Bytes field, long expiresAtMs) {
@@ -82,6 +87,33 @@ public final class HashEditor {
         keep(field);
         removeUnrecorded(field);
       }
+    }
+  }
+
+  /// Deletes all fields with a time up to this one, without reading them (ADR 0128).
+  void raiseWatermark(long ms) {
+    if (!txn.isReplay()) {
+      txn.effects().hashWatermark(entry, ms);
+      keepWatermark();
+    }
+    value.watermarkMs(ms);
+    entry.valueChanged();
+  }
+
+  private void keepWatermark() {
+    if (txn.changes().mustFollow(entry)) {
+      long formerMs = value.watermarkMs();
+      long firstMs = value.firstExpiryMs();
+      txn.undoLog()
+          .add(() -> {
+            HashValue now = (HashValue) entry.value(ValueType.HASH);
+            if (formerMs == HashValue.NEVER) {
+              now.removeWatermark(firstMs);
+            } else {
+              now.watermarkMs(formerMs);
+            }
+            entry.valueChanged();
+          });
     }
   }
 
@@ -134,6 +166,9 @@ public final class HashEditor {
     if (txn.changes().mustFollow(entry)) {
       Bytes former = value.get(field);
       long expiresAtMs = value.expiresAtMs(field);
+      if (expiresAtMs != HashValue.NEVER && expiresAtMs <= value.watermarkMs()) {
+        keepWatermark(); // it ends with the last field that it covers
+      }
       txn.undoLog()
           .add(
               field.length() + (former == null ? 0L : former.length()),

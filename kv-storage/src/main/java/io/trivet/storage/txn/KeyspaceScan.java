@@ -454,9 +454,9 @@ public final class KeyspaceScan {
     private boolean isAlive(Bytes key, long expiresAtMs) {
       boolean isAlive = expiresAtMs == KeyspaceTxn.NEVER || expiresAtMs > txn.nowMs();
       expired += isAlive ? 0 : 1;
-if (!isAlive && hiddenSpace == null) {
-txn.reserved.omitsExpired(txn.database(), key);
-}
+      if (!isAlive && hiddenSpace == null) {
+        txn.reserved.omitsExpired(txn.database(), key);
+      }
       return isAlive;
     }
 

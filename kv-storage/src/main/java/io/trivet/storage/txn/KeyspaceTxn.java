@@ -268,11 +268,7 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
     if (!entry.isLive()) {
       return entry.deletedVersion();
     }
-    if (entry.isChanged()) {
-      return Long.MAX_VALUE;
-    }
-    // Hiding more fields is a change too, although it has no frame.
-    return entry.version() + ((long) DueFields.hiddenCount(this, entry) << 31);
+    return entry.isChanged() ? Long.MAX_VALUE : entry.version();
   }
 
   /// When the key expires, milliseconds since 1970, or [#NEVER].
@@ -450,7 +446,8 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
   /// A walk over the keys of the database, those in the checkpoint store included. It reads the
   /// disk and takes the locks that this transaction does not hold.
   ///
-  /// @throws ReservedException if a key is reserved exclusively now; later grants do not matter
+  /// @throws ReservedException if a key is reserved exclusively now. The walk throws it only at a
+  ///   reserved key whose expiry has passed
   public KeyspaceScan scan() {
     reserved.requireShard(LockMode.SHARED);
     changes.writeBack(entries);

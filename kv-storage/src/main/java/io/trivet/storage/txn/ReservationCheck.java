@@ -147,14 +147,15 @@ final class ReservationCheck {
     }
   }
 
-  /// A scan is about to omit a key as expired. A holder that it has passed may have extended the key's expiry in time.
-void omitsExpired(int database, Bytes key) {
-if (!table.isEmpty() && !isExempt && stepScope == null) {
-require(new DatabaseKey(database, key), LockMode.SHARED);
-}
-}
+  /// A scan is about to omit a key as expired. A holder that it has passed may have extended the
+  /// key's expiry in time.
+  void omitsExpired(int database, Bytes key) {
+    if (!table.isEmpty() && !isExempt && stepScope == null) {
+      require(new DatabaseKey(database, key), LockMode.SHARED);
+    }
+  }
 
-private void require(DatabaseKey key, LockMode mode) {
+  private void require(DatabaseKey key, LockMode mode) {
     if (stepScope != null) {
       requireInScope(stepScope.covers(key, LockMode.SHARED));
     } else if (table.excludes(key, mode, holder)) {

@@ -56,7 +56,11 @@ public final class ChunkAppender {
     PageSet pages = form.pages();
     if (chunk.tree() == pages.treeCount()) {
       form.addTimes();
-      pages.note(chunk.cells().getFirst().key());
+      ChunkCell first = chunk.cells().getFirst();
+      pages.note(first.key());
+      if (first.number() != HashValue.NEVER) {
+        new PagedFields(form).watermarkMs(first.number());
+      }
     }
     PageTree tree = pages.tree(chunk.tree());
     for (ChunkCell cell : chunk.cells()) {

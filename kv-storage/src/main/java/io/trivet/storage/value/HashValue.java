@@ -219,7 +219,8 @@ public final class HashValue extends CollectionValue {
     return position != null ? position.number() : NEVER;
   }
 
-  /// The earliest time of all fields, or [#NEVER]. That needs no page.
+  /// The earliest time of all fields, or [#NEVER]; long ago if it has a watermark. That needs no
+  /// page.
   public long firstExpiryMs() {
     return paged != null ? paged.firstMs() : packedTimes == null ? NEVER : packedTimes.firstMs();
   }
@@ -253,10 +254,26 @@ public final class HashValue extends CollectionValue {
     }
   }
 
-  /// How many fields have a time up to this one.
+  /// Fields with a time up to this one are deleted, whatever the clock says, but not removed yet
+  /// (ADR 0128); [#NEVER] if there are none.
+  public long watermarkMs() {
+    return paged == null ? NEVER : paged.watermarkMs();
+  }
+
+  /// Sets a watermark that covers at least one field. That needs no page.
+  public void watermarkMs(long ms) {
+    (paged == null ? expand(EncodingLimits.defaults()) : paged).watermarkMs(ms);
+  }
+
+  /// Rolls back the first watermark, given the [#firstExpiryMs] from before.
+  public void removeWatermark(long firstMs) {
+    Objects.requireNonNull(paged).removeWatermark(firstMs);
+  }
+
+  /// How many fields have a time up to this one, or up to the watermark.
   public int dueCount(long nowMs) {
     return paged != null
-        ? paged.dueCount(nowMs)
+        ? paged.dueCount(Math.max(nowMs, watermarkMs()))
         : packedTimes == null ? 0 : packedTimes.dueCount(nowMs);
   }
 
@@ -276,7 +293,7 @@ public final class HashValue extends CollectionValue {
       return copy;
     }
     HashValue view = new HashValue(paged);
-    view.hidden = new Hidden(nowMs, dueCount(nowMs));
+    view.hidden = new Hidden(Math.max(nowMs, watermarkMs()), dueCount(nowMs));
     return view;
   }
 
@@ -428,7 +445,15 @@ public final class HashValue extends CollectionValue {
             new PackedFields(packed.buffer().copy()),
             packedTimes == null ? null : packedTimes.copy(),
             hadLongElement)
-        : (HashValue) CollectionBuilder.copyOf(paged.members().form(), this::isShown);
+        : copyOf(paged);
+  }
+
+  private HashValue copyOf(PagedFields fields) {
+    HashValue copy = (HashValue) CollectionBuilder.copyOf(fields.members().form(), this::isShown);
+    if (hidden == null && watermarkMs() != NEVER) {
+      copy.watermarkMs(watermarkMs());
+    }
+    return copy;
   }
 
   /// Null while it is packed.

@@ -10,8 +10,12 @@ import java.util.List;
 /// The trees of an expanded hash: its fields with their values and times, and, from its first time
 /// on, the fields that expire by time and name, which is the same order on every copy.
 ///
-/// Invariant: the [PageSet#note] is the earliest time, so that it is known without a page.
+/// Invariant: the [PageSet#note] is the earliest time, so that it is known without a page. While
+/// fields at or below a watermark remain, it is the negated watermark instead (ADR 0128).
 final class PagedFields {
+  /// A time that has passed on every clock.
+  private static final long LONG_AGO_MS = 1;
+
   private final PagedMembers members;
   private final PageSet pages;
 
@@ -30,7 +34,22 @@ final class PagedFields {
 
   /// The earliest time, or [HashValue#NEVER].
   long firstMs() {
-    return pages.note();
+    return pages.note() < 0 ? LONG_AGO_MS : pages.note();
+  }
+
+  /// See [HashValue#watermarkMs()].
+  long watermarkMs() {
+    return Math.max(HashValue.NEVER, -pages.note());
+  }
+
+  /// See [HashValue#watermarkMs(long)].
+  void watermarkMs(long ms) {
+    pages.note(-ms);
+  }
+
+  /// See [HashValue#removeWatermark].
+  void removeWatermark(long firstMs) {
+    pages.note(firstMs);
   }
 
   /// Sets a field with its time, and says whether it is new.
@@ -76,13 +95,16 @@ final class PagedFields {
         throw new CorruptValueException("a field of a hash is missing from the order of times");
       }
       order.remove(former);
-      if (formerMs == firstMs()) {
-        pages.note(order.size() == 0 ? HashValue.NEVER : order.at(0, 1).key());
+      if (formerMs == firstMs() || formerMs <= watermarkMs()) {
+        long nextMs = order.size() == 0 ? HashValue.NEVER : order.at(0, 1).key();
+        if (nextMs == HashValue.NEVER || nextMs > watermarkMs()) {
+          pages.note(nextMs);
+        }
       }
     }
     if (expiresAtMs != HashValue.NEVER) {
       order.insert(order.find(expiresAtMs, field), expiresAtMs, field, Cell.NO_BYTES, 0);
-      pages.note(firstMs() == HashValue.NEVER ? expiresAtMs : Math.min(firstMs(), expiresAtMs));
+      pages.note(firstMs() == HashValue.NEVER ? expiresAtMs : Math.min(pages.note(), expiresAtMs));
     }
   }
 

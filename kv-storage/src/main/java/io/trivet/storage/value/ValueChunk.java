@@ -15,6 +15,8 @@ import java.util.List;
 ///  type u8 | tree u8 | seed u64 | position u64 | ChunkCell*
 /// ```
 ///
+/// In the first cell of a hash's second tree, the number is the hash's watermark (ADR 0128).
+///
 /// Persistent, big-endian: never change. Any other type or tree is refused.
 ///
 /// @param seed of the hashes that order the first tree

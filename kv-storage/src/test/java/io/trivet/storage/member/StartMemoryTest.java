@@ -1,7 +1,5 @@
 package io.trivet.storage.member;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.CheckpointOptions;
@@ -22,6 +20,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// More data than memory, with small changes all over it, and a kill: the next start meets each of
 /// them in the log, and needs no more memory for that than the process before.
@@ -73,49 +73,59 @@ final class StartMemoryTest {
     }
   }
 
-/// As on a standby that has received much more than it has applied.
-@ParameterizedTest
-@ValueSource(strings = {"strings", "bitmaps", "hash"})
-void aStartCheckpointsALogThatExceedsItsMemory(String kind) throws IOException {
-int count = 150;
-Bytes value = Bytes.of(new byte[200_000]);
-try (Storage storage = Storage.open(directory, StorageOptions.defaults().withDatabases(1), clock, random, new StorageListener() {});
-OwnedTxn txn = storage.transaction()) {
-storage.beginEpoch(storage.nextEpoch());
-for (int i = 0; i < count; i++) {
-Bytes key = Bytes.utf8("{a}" + i);
-txn.begin(0, clock.wallMs());
-txn.lock(Slot.of(key.array()));
-switch (kind) {
-case "strings" -> txn.putString(key, value);
-case "bitmaps" -> txn.putRange(key, value.length(), key);
-default -> txn.edit(CollectionType.HASH, Bytes.utf8("a")).put(key, value);
-}
-txn.commit();
-txn.unlock();
-storage.log().endBatch();
-if (i == 1) {
-long end = storage.log().flush();
-StorageSteps steps = storage.startStepped(() -> end, () -> true);
-var _ = storage.checkpoint();
-while (steps.checkpoint()) {}
-}
-}
-storage.log().flush();
-}
-StorageOptions small = OPTIONS.withCheckpoint(CheckpointOptions.defaults());
-try (Storage storage = Storage.open(directory, small, clock, random, new StorageListener() {});
-OwnedTxn txn = storage.transaction()) {
-assertThat(storage.keyspaceBytes()).isLessThan(count * (long) value.length() / 2);
-if (kind.equals("hash")) {
-storage.beginEpoch(storage.nextEpoch());
-storage.evictor().maxBytes(0);
-change(storage, txn, Bytes.utf8("a"), hash -> assertThat(hash.value().size()).isEqualTo(count));
-} else {
-assertThat(storage.keyspace().size(0)).isEqualTo(count);
-}
-}
-}
+  /// As on a standby that has received much more than it has applied.
+  @ParameterizedTest
+  @ValueSource(strings = {"strings", "bitmaps", "hash"})
+  void aStartCheckpointsALogThatExceedsItsMemory(String kind) throws IOException {
+    int count = 150;
+    Bytes value = Bytes.of(new byte[200_000]);
+    try (Storage storage =
+            Storage.open(
+                directory,
+                StorageOptions.defaults().withDatabases(1),
+                clock,
+                random,
+                new StorageListener() {});
+        OwnedTxn txn = storage.transaction()) {
+      storage.beginEpoch(storage.nextEpoch());
+      for (int i = 0; i < count; i++) {
+        Bytes key = Bytes.utf8("{a}" + i);
+        txn.begin(0, clock.wallMs());
+        txn.lock(Slot.of(key.array()));
+        switch (kind) {
+          case "strings" -> txn.putString(key, value);
+          case "bitmaps" -> txn.putRange(key, value.length(), key);
+          default -> txn.edit(CollectionType.HASH, Bytes.utf8("a")).put(key, value);
+        }
+        txn.commit();
+        txn.unlock();
+        storage.log().endBatch();
+        if (i == 1) {
+          long end = storage.log().flush();
+          StorageSteps steps = storage.startStepped(() -> end, () -> true);
+          var _ = storage.checkpoint();
+          while (steps.checkpoint()) {}
+        }
+      }
+      storage.log().flush();
+    }
+    StorageOptions small = OPTIONS.withCheckpoint(CheckpointOptions.defaults());
+    try (Storage storage = Storage.open(directory, small, clock, random, new StorageListener() {});
+        OwnedTxn txn = storage.transaction()) {
+      assertThat(storage.keyspaceBytes()).isLessThan(count * (long) value.length() / 2);
+      if (kind.equals("hash")) {
+        storage.beginEpoch(storage.nextEpoch());
+        storage.evictor().maxBytes(0);
+        change(
+            storage,
+            txn,
+            Bytes.utf8("a"),
+            hash -> assertThat(hash.value().size()).isEqualTo(count));
+      } else {
+        assertThat(storage.keyspace().size(0)).isEqualTo(count);
+      }
+    }
+  }
 
   /// Changes each while one checkpoint is under way; what that has written leaves memory.
   private void changeAll(List<Bytes> keys) throws IOException {

@@ -1,10 +1,5 @@
 package io.trivet.storage.replay;
 
-import io.trivet.storage.txn.StringEdits;
-import io.trivet.storage.table.ColdString;
-import io.trivet.storage.table.SlotTable;
-import io.trivet.storage.key.Slot;
-import io.trivet.storage.table.RecordDescriptor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.CheckpointListener;
@@ -17,15 +12,20 @@ import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.cold.PageEviction;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.TableAudit;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogSyncer;
 import io.trivet.storage.store.ModelStore;
+import io.trivet.storage.table.ColdString;
+import io.trivet.storage.table.RecordDescriptor;
+import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.History;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.txn.StringEdits;
 import io.trivet.storage.txn.Workload;
 import java.io.IOException;
 import java.util.Set;
@@ -54,7 +54,7 @@ final class SimCutNode {
   private final PageEviction pages;
   private long committed;
   private int givenUp;
-private int cutColdStrings;
+  private int cutColdStrings;
   private int loadedPieces;
 
   SimCutNode(SimDisk disk, ModelStore store, History history, PageEviction pages, long seed)
@@ -85,7 +85,7 @@ private int cutColdStrings;
   /// Whether the group is below peer version 3 from now on.
   void hasOlderPeers(boolean isTrue) {
     keyspace().hasOlderPeers(isTrue);
-keyspace().allowsFormat4(!isTrue );
+    keyspace().allowsFormat4(!isTrue);
   }
 
   /// Cuts in which a checkpoint was given up that had a batch to write.
@@ -116,44 +116,45 @@ keyspace().allowsFormat4(!isTrue );
     log().flush();
   }
 
-  /// After [#live]: moves everything to disk, and edits the large strings there, twice. Checkpoints store some of that.
-void editColdStrings() throws IOException {
-StringEdits edits = new StringEdits(random, 700, true);
-try (OwnedTxn txn = new OwnedTxn(keyspace(), log().appender())) {
-for (int round = 0; round < 2; round++) {
-committed = log().flush();
-checkpointer.hurry();
-while (checkpointer.step() == Checkpointer.Step.WORKED) {}
-while (residence.evictSome(random, clock.wallMs()) > 0) {}
-for (int i = 1 + random.nextInt(8); i > 0; i--) {
-history.appended(edits.step(txn, history.now(), coldReader::loadNow, clock.wallMs()));
-committed = history.someEnd(committed, log().flush(), random);
-clock.advanceMs(random.nextInt(20));
-checkpointSteps.some();
-}
-}
-}
-}
+  /// After [#live]: moves everything to disk, and edits the large strings there, twice. Checkpoints
+  /// store some of that.
+  void editColdStrings() throws IOException {
+    StringEdits edits = new StringEdits(random, 700, true);
+    try (OwnedTxn txn = new OwnedTxn(keyspace(), log().appender())) {
+      for (int round = 0; round < 2; round++) {
+        committed = log().flush();
+        checkpointer.hurry();
+        while (checkpointer.step() == Checkpointer.Step.WORKED) {}
+        while (residence.evictSome(random, clock.wallMs()) > 0) {}
+        for (int i = 1 + random.nextInt(8); i > 0; i--) {
+          history.appended(edits.step(txn, history.now(), coldReader::loadNow, clock.wallMs()));
+          committed = history.someEnd(committed, log().flush(), random);
+          clock.advanceMs(random.nextInt(20));
+          checkpointSteps.some();
+        }
+      }
+    }
+  }
 
-/// Strings that had only their metadata in memory when a change of them was cut.
-int cutColdStrings() {
-return cutColdStrings;
-}
+  /// Strings that had only their metadata in memory when a change of them was cut.
+  int cutColdStrings() {
+    return cutColdStrings;
+  }
 
-private void countColdStrings(long place) {
-for (int slot = 0; slot < Slot.COUNT; slot++) {
-for (SlotTable table : keyspace().tables(slot)) {
-for (int cell = 0; cell < table.cellCount(); cell++) {
-long record = table.record(cell);
-if (record != 0 && ColdString.is(record) && RecordDescriptor.version(record) > place) {
-cutColdStrings++;
-}
-}
-}
-}
-}
+  private void countColdStrings(long place) {
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      for (SlotTable table : keyspace().tables(slot)) {
+        for (int cell = 0; cell < table.cellCount(); cell++) {
+          long record = table.record(cell);
+          if (record != 0 && ColdString.is(record) && RecordDescriptor.version(record) > place) {
+            cutColdStrings++;
+          }
+        }
+      }
+    }
+  }
 
-/// Takes back what is behind some committed place, and compares: with the model, with what the
+  /// Takes back what is behind some committed place, and compares: with the model, with what the
   /// counters say, and with a start over the same log and store.
   void cut() throws IOException {
     long end = log().appendedSequence();
@@ -162,7 +163,7 @@ cutColdStrings++;
       return;
     }
     countColdStrings(place);
-Set<Integer> unwritten = checkpointer.giveUp();
+    Set<Integer> unwritten = checkpointer.giveUp();
     givenUp += unwritten.isEmpty() ? 0 : 1;
     BulkLoad loads = new BulkLoad(keyspace(), store, this::run, clock);
     String kept =
@@ -198,7 +199,12 @@ Set<Integer> unwritten = checkpointer.giveUp();
   private void checkStart(long place) throws IOException {
     ModelStore sameStore = store.copy(random.split());
     SettableClock otherClock = new SettableClock();
-    Recovery start = SimStart.recover(disk.copy(random.split()), sameStore, otherClock, StartRooms.checkpointing(otherClock, place));
+    Recovery start =
+        SimStart.recover(
+            disk.copy(random.split()),
+            sameStore,
+            otherClock,
+            StartRooms.checkpointing(otherClock, place));
     assertThat(start.log().appendedSequence()).isEqualTo(place);
     assertThat(new CheckpointSource(keyspace()).databases().spaces())
         .isEqualTo(new CheckpointSource(start.keyspace()).databases().spaces());

@@ -27,11 +27,12 @@ final class SimStart {
 
   /// Recovers, with everything to be read where it is missed.
   static Recovery recover(SimDisk disk, ModelStore store, SettableClock clock) throws IOException {
-return recover(disk, store, clock, StartRooms.none());
-}
+    return recover(disk, store, clock, StartRooms.none());
+  }
 
-/// The same in a given room.
-static Recovery recover(SimDisk disk, ModelStore store, SettableClock clock, StartRoom room) throws IOException {
+  /// The same in a given room.
+  static Recovery recover(SimDisk disk, ModelStore store, SettableClock clock, StartRoom room)
+      throws IOException {
     Recovery recovered =
         Recovery.run(
             disk,

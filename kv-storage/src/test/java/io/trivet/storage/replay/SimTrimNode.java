@@ -251,7 +251,8 @@ final class SimTrimNode implements AutoCloseable {
   }
 
   private void start() throws IOException {
-    recovery = SimStart.recover(disk, store, clock, StartRooms.checkpointing(clock, store.rows().size()));
+    recovery =
+        SimStart.recover(disk, store, clock, StartRooms.checkpointing(clock, store.rows().size()));
     keyspace().limits(Workload.SMALL);
     committed = recovery.storedSequence();
     cold = new ColdReader(keyspace(), store, clock, 1);

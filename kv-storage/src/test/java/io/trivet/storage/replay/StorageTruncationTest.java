@@ -28,7 +28,7 @@ class StorageTruncationTest {
 
   private final PageEviction pages = new PageEviction();
   private int givenUp;
-private int cutColdStrings;
+  private int cutColdStrings;
   private int loadedPieces;
 
   @Test
@@ -43,7 +43,7 @@ private int cutColdStrings;
     assertThat(givenUp).as("checkpoints given up with a batch").isPositive();
     assertThat(loadedPieces).as("keys read again").isPositive();
     pages.assertMetAll();
-assertThat(cutColdStrings).as("cuts of changes to cold strings").isPositive();
+    assertThat(cutColdStrings).as("cuts of changes to cold strings").isPositive();
   }
 
   private void liveAndCut(long seed) throws IOException {
@@ -58,15 +58,15 @@ assertThat(cutColdStrings).as("cuts of changes to cold strings").isPositive();
         node.hasOlderPeers(life == 0 && cut < CUTS / 2);
         node.cut();
         node.live(random.nextInt(300));
-if (cut % 2 == 1 ) {
-node.cut();
-node.live(0);
-node.editColdStrings();
-}
+        if (cut % 2 == 1) {
+          node.cut();
+          node.live(0);
+          node.editColdStrings();
+        }
       }
       node.live(100);
       givenUp += node.givenUp();
-cutColdStrings += node.cutColdStrings();
+      cutColdStrings += node.cutColdStrings();
       loadedPieces += node.loadedPieces();
       node.abandon();
       disk.losePower();

@@ -22,16 +22,16 @@ public final class StringEdits {
 
   private final RandomGenerator random;
   private final int mostBytes;
-private final boolean staysCold;
+  private final boolean staysCold;
 
   /// @param mostBytes the length of a string
   StringEdits(RandomGenerator random, int mostBytes) {
-this(random, mostBytes, false);
-}
+    this(random, mostBytes, false);
+  }
 
-/// @param staysCold whether it mostly does what needs no whole string (ADR 0118)
-public StringEdits(RandomGenerator random, int mostBytes, boolean staysCold) {
-this.staysCold = staysCold;
+  /// @param staysCold whether it mostly does what needs no whole string (ADR 0118)
+  public StringEdits(RandomGenerator random, int mostBytes, boolean staysCold) {
+    this.staysCold = staysCold;
     this.random = random;
     this.mostBytes = mostBytes;
   }

@@ -9,6 +9,7 @@ import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.TableAudit;
+import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.HashEditor;
@@ -113,6 +114,7 @@ class FieldExpiryTest {
 
     node.commit();
     try (SimCheckpoint next = node.restart(0)) {
+      keyspace(next).allowsFormat4(true);
       next.clock.advanceMs(SOON_MS);
       next.attempt(
           KEY,
@@ -156,6 +158,7 @@ class FieldExpiryTest {
 
     node.commit();
     try (SimCheckpoint next = node.restart(0)) {
+      next.clock.setWallMs(1);
       next.attempt(KEY, KEY, txn -> txn.requireResident(KEY), false);
       assertThat(sizeBeforeAnyTime(next)).isEqualTo(size);
     }
@@ -210,6 +213,51 @@ class FieldExpiryTest {
       keyspace(node).room((_, _) -> true);
       expire(node);
       assertThat(keyspace(node).size(0)).isZero();
+    }
+  }
+
+  /// I30, for a successor that has replayed the WAL, or has only a checkpoint.
+  @ParameterizedTest
+  @ValueSource(strings = {"WAL", "checkpoint", "peer version 3"})
+  void aBacklogThatWasReportedAsExpiredStaysSoByAnEarlierClock(String source) throws IOException {
+    SimCheckpoint node = filled(4_000);
+    keyspace(node).allowsFormat4(!source.equals("peer version 3"));
+    cool(node);
+    long beforeMs = node.clock.wallMs();
+    node.clock.advanceMs(SOON_MS);
+    node.attempt(
+        KEY,
+        KEY,
+        txn -> assertThat(txn.view(CollectionType.HASH, KEY).size()).isEqualTo(2_000),
+        true);
+    node.commit();
+    if (source.equals("checkpoint")) {
+      node.checkpoint();
+      assertThat(CheckpointManifest.read(node.store).rowVersion()).isEqualTo(4);
+    }
+    try (SimCheckpoint next = node.restart(0)) {
+      keyspace(next).allowsFormat4(true);
+      keyspace(next).room((_, _) -> true);
+      run(
+          next,
+          beforeMs,
+          txn -> {
+            HashEditor hash = txn.edit(CollectionType.HASH, KEY);
+            assertThat(hash.value().get(field(0))).isNull();
+            assertThat(hash.put(field(2), KEY)).as("is new").isTrue();
+            hash.expireAt(field(2), beforeMs + 1);
+            assertThat(hash.value().size()).isEqualTo(2_001);
+          });
+      next.clock.setWallMs(beforeMs + SOON_MS + 1);
+      expire(next);
+      assertThat(sizeBeforeAnyTime(next)).isEqualTo(2_000);
+      run(
+          next,
+          beforeMs,
+          txn ->
+              assertThat(txn.view(CollectionType.HASH, KEY).firstExpiryMs())
+                  .isEqualTo(beforeMs + 2 * SOON_MS));
+      TableAudit.check(keyspace(next));
     }
   }
 
@@ -344,6 +392,7 @@ class FieldExpiryTest {
   /// The rows are stored before the first field gets a time, which changes their form.
   private static SimCheckpoint filled(int fields) throws IOException {
     SimCheckpoint node = new SimCheckpoint();
+    keyspace(node).allowsFormat4(true);
     keyspace(node).room((_, _) -> true);
     node.change(
         "h",
@@ -391,6 +440,7 @@ class FieldExpiryTest {
   private static void run(SimCheckpoint node, long nowMs, Consumer<OwnedTxn> work) {
     try (OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
       txn.begin(0, nowMs);
+      txn.lasting();
       txn.lock(Slot.of(KEY.array()));
       try {
         work.accept(txn);

@@ -18,7 +18,7 @@ final class Client {
           .summary("Tells the number of the connection.")
           .complexity("O(1)")
           .flags(CommandFlag.REPEATABLE)
-.handler(Client::id);
+          .handler(Client::id);
 
   static final CommandSpec INFO =
       subcommand("INFO", "6.2.0")
@@ -26,7 +26,7 @@ final class Client {
           .complexity("O(1)")
           .hints("nondeterministic_output")
           .flags(CommandFlag.REPEATABLE)
-.handler(Client::information);
+          .handler(Client::information);
 
   static final CommandSpec SPEC =
       CommandSpec.named("CLIENT")

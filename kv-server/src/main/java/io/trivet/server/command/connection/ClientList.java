@@ -31,7 +31,7 @@ final class ClientList {
           .arguments(ClientFilter.syntax().optional())
           .freeWords()
           .flags(CommandFlag.REPEATABLE)
-.handler(ClientList::execute);
+          .handler(ClientList::execute);
 
   private ClientList() {}
 

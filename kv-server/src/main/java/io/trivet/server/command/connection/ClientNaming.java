@@ -26,7 +26,7 @@ final class ClientNaming {
           .summary("Tells the name of the connection.")
           .complexity("O(1)")
           .flags(CommandFlag.REPEATABLE)
-.handler(ClientNaming::name);
+          .handler(ClientNaming::name);
 
   static final CommandSpec SETNAME =
       Client.subcommand("SETNAME", "2.6.9")
@@ -36,7 +36,7 @@ final class ClientNaming {
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
           .arguments(NAME)
           .flags(CommandFlag.REPEATABLE)
-.handler(ClientNaming::rename);
+          .handler(ClientNaming::rename);
 
   static final CommandSpec SETINFO =
       Client.subcommand("SETINFO", "7.2.0")
@@ -46,7 +46,7 @@ final class ClientNaming {
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
           .arguments(ATTRIBUTE, VALUE)
           .flags(CommandFlag.REPEATABLE)
-.handler(ClientNaming::library);
+          .handler(ClientNaming::library);
 
   private ClientNaming() {}
 

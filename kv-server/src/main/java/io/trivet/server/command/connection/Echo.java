@@ -23,7 +23,7 @@ final class Echo {
           .flags(CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.FAST, CommandFlag.ANY_SESSION)
           .arguments(MESSAGE)
           .flags(CommandFlag.REPEATABLE)
-.handler(Echo::execute);
+          .handler(Echo::execute);
 
   private Echo() {}
 

@@ -32,7 +32,7 @@ final class Ping {
           .arguments(MESSAGE)
           .surplusError(ErrorText.WRONG_ARITY)
           .flags(CommandFlag.REPEATABLE)
-.handler(Ping::execute);
+          .handler(Ping::execute);
 
   private Ping() {}
 

@@ -60,7 +60,7 @@ final class ConfigGet {
                   request -> names(request, 1).anyMatch(GroupPolicyChange::isOfPolicy),
                   ResponsePolicy.SAME))
           .flags(CommandFlag.REPEATABLE)
-.handler(ConfigGet::get);
+          .handler(ConfigGet::get);
 
   private static final CommandSpec SET =
       subcommand("SET", "2.0.0")

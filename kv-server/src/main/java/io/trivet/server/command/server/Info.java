@@ -89,7 +89,7 @@ final class Info {
           .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.INFO))
           .arguments(SECTIONS)
           .flags(CommandFlag.REPEATABLE)
-.handler(Info::execute);
+          .handler(Info::execute);
 
   private Info() {}
 

@@ -1,8 +1,8 @@
 package io.trivet.server.command.server;
 
-import io.trivet.raft.SlotRange;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.group.ResumeWait;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
@@ -55,10 +55,10 @@ final class InfoReplication {
     history(text, HexId.ofHistory(group.settings().groupId(), group.epoch()), log.appended());
     backlog(text, server, log.keptFrom(), log.appended());
     ownFields(text, group, server.config());
-SlotRange range = server.group().range();
-if (range != null) {
-text.field("slot_range", range.toString());
-}
+    SlotRange range = server.group().range();
+    if (range != null) {
+      text.field("slot_range", range.toString());
+    }
     resumes(text, server.group().resumes());
     text.field("peer_version", server.group().peerVersion());
     text.field("group_has_vote", server.group().hasVote() ? 1 : 0);

@@ -21,7 +21,7 @@ final class Time {
           .flags(CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.FAST)
           .hints("nondeterministic_output")
           .flags(CommandFlag.REPEATABLE)
-.handler(Time::execute);
+          .handler(Time::execute);
 
   private Time() {}
 

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /// `persistence none`. It is a transaction across shards, as is every change of the libraries, so
 /// it cannot bring back one that was deleted.
 ///
-/// Shards that have lost nothing agree, and the others have only the libraries that were loaded since. So the largest dump counts.
+/// Shards that have lost nothing agree, and the others have only the libraries that were loaded
+/// since. So the largest dump counts.
 ///
 /// Threads: the shard's. One per epoch.
 public final class LibraryRepair implements CrossShardRequest {
@@ -42,8 +43,6 @@ public final class LibraryRepair implements CrossShardRequest {
   private static final int MAX_FAILURES = 43_200;
 
   private static final int FAILURES_BEFORE_WARNING = 25;
-
-  
 
   private final int shard;
   private final boolean mayBeStale;
