@@ -119,10 +119,11 @@ public final class Checkpointer {
   private volatile long storedSequence;
   private volatile long spareDiskBytes = Long.MAX_VALUE;
   private volatile long reclaimUntilNs;
-  private volatile boolean isWorking;
-  private volatile boolean isMemoryShort;
+  private volatile boolean awaitsCommit;
+  private volatile boolean isFlushing;
+private volatile boolean isMemoryShort;
 
-  private Phase phase = Phase.BETWEEN;
+  private volatile Phase phase = Phase.BETWEEN;
 
   /// What follows the batch of the transfers; null during all other batches.
   private @Nullable Phase afterTransfers;
@@ -231,9 +232,10 @@ public final class Checkpointer {
     transfers.spareDiskBytes(bytes);
   }
 
-  /// Whether a checkpoint is under way, and waits for nothing but a disk that has space.
-  public boolean isWorking() {
-    return isWorking && store.shortage() == null;
+  /// Whether a checkpoint is in progress or has changes to write, and the disk has space for it.
+public boolean isWorking() {
+boolean canProceed = phase == Phase.BETWEEN ? unsavedBytes() > 0 : !awaitsCommit;
+return (canProceed || isFlushing || log.expectsCommit()) && store.shortage() == null;
   }
 
   /// Every frame up to here is in the store.
@@ -626,13 +628,12 @@ public final class Checkpointer {
 
   /// What was written may leave memory then.
   private void flush() throws StoreException {
-    boolean wasWorking = isWorking;
     isMemoryShort = false;
-    isWorking = true;
-    store.flush();
-    isWorking = wasWorking;
-    unflushed.forEach(source::flushed);
-    unflushed.clear();
+isFlushing = true;
+store.flush();
+unflushed.forEach(source::flushed);
+unflushed.clear();
+isFlushing = false;
   }
 
   /// The counts go last, and in order: while one is left, a restart knows the space and drops it.
@@ -659,17 +660,17 @@ public final class Checkpointer {
 
   private Step next(Phase then) {
     phase = then;
-    isWorking = then != Phase.BETWEEN;
+    awaitsCommit = false;
     return Step.WORKED;
   }
 
   private boolean isStable(long version) throws IOException {
-    if (log.stableSequence() < version && log.committedSequence() >= version) {
+awaitsCommit = log.committedSequence() < version;
+if (log.stableSequence() < version && !awaitsCommit) {
       log.makeDurable();
     }
     boolean isStable = log.stableSequence() >= version;
     meter.await(!isStable);
-    isWorking = isStable;
     return isStable;
   }
 }

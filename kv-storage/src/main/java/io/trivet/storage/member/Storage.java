@@ -453,15 +453,9 @@ public final class Storage implements AutoCloseable {
     LongSupplier committed = recovery.isLogAnew() ? withAllRecovered(toldSequence) : toldSequence;
     committedSequence = committed;
     BooleanSupplier isWriting = () -> standby.isPrimary() && mayWrite.getAsBoolean();
-    Checkpointer made =
-        new Checkpointer(
-            keyspace(),
-            recovery.store(),
-            new LogProgress(log(), committed, standby::checkpointableSequence, isWriting),
-            recovery.manifest(),
-            options.checkpoint(),
-            clock,
-            checkpointListener());
+    var stable = new LogProgress(log(), committed, standby::checkpointableSequence, isWriting);
+CheckpointListener events = checkpointListener();
+Checkpointer made = new Checkpointer(keyspace(), store(), stable, recovery.manifest(), options.checkpoint(), clock, events);
     CheckpointThread checkpoints = new CheckpointThread(made);
     UpkeepThreads shared = UpkeepThreads.of(partitions("housekeeping-"), this::transaction);
     upkeepThreads = shared;
