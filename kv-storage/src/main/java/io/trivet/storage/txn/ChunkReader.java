@@ -110,7 +110,10 @@ public final class ChunkReader {
     long offset = tree == 0 ? 0 : pages.tree(0).size();
     int end = (int) Math.min(to - offset, pages.tree(tree).size());
     List<ChunkCell> cells = walk(pages.tree(tree), (int) (from - offset), end, maxBytes);
-    return new ValueChunk(type, tree, pages.seed(), from, cells);
+    if (tree == 1 && from == offset && type == ValueType.HASH) {
+cells.set(0, ChunkAppender.withWatermark(cells.getFirst(), pages));
+}
+return new ValueChunk(type, tree, pages.seed(), from, cells);
   }
 
   private ValueChunk readBlocks(long from, long to) {
