@@ -51,7 +51,12 @@ public final class DrainRule {
     onlyDrains = false;
   }
 
-  /// Whether all writes so far may use the reserve.
+  /// Whether a script has added data after a removal. A producer may do that too, so it must leave part of the reserve to the consumers.
+boolean hasAdded() {
+return addedBytes > 0;
+}
+
+/// Whether all writes so far may use the reserve.
   public boolean onlyDrains() {
     return onlyDrains;
   }

@@ -128,9 +128,9 @@ final class ScriptRules {
   }
 
   /// An error would keep the script's removals, and lose what it has popped.
-  private static void requireDraining(DrainRule rule, CommandSpec spec, Request request) {
+  private void requireDraining(DrainRule rule, CommandSpec spec, Request request) {
     rule.add(spec, request, true);
-    if (!rule.onlyDrains()) {
+    if (!rule.onlyDrains() || context.services().logRoom().refusesAdditions(rule)) {
       throw RollbackException.withError(ErrorText.DISK_RESERVE);
     }
   }

@@ -34,7 +34,7 @@ final class NodeListener implements StorageListener {
   private volatile LogListener progress = new LogListener() {};
   private volatile @Nullable NodeSaves saves;
   private final LogRoom logRoom =
-      new LogRoom(this::hasRoom, this::isDiskShort, this::isDiskExhausted, this::setAside);
+      new LogRoom(this::hasRoom, this::isDiskShort, this::isReserveHalfUsed, this::isDiskExhausted, this::setAside);
 
   /// @param restart has the member begin anew, without waiting for that
   /// @param halt ends the process
@@ -202,7 +202,12 @@ final class NodeListener implements StorageListener {
     return opened != null && NodeStorage.isDiskShort(opened);
   }
 
-  private boolean isDiskExhausted() {
+  private boolean isReserveHalfUsed() {
+Storage opened = storage;
+return opened != null && !isVolatile() && opened.diskReserve().isHalfUsed(opened.options().log().segmentBytes());
+}
+
+private boolean isDiskExhausted() {
     Storage opened = storage;
     return opened != null
         && (opened.log().isDiskFull()

@@ -121,7 +121,8 @@ public final class NodeFixture implements AutoCloseable {
   private int nextPort = 50_000;
   private boolean isLogHeld;
   private volatile boolean isDiskShort;
-  private volatile boolean isDiskExhausted;
+  private volatile boolean isReserveHalfUsed;
+private volatile boolean isDiskExhausted;
   private final AtomicLong spareDisk = new AtomicLong(Long.MAX_VALUE);
   private volatile boolean mayWrite = true;
   private volatile boolean mayAnswer = true;
@@ -245,7 +246,8 @@ public final class NodeFixture implements AutoCloseable {
         new LogRoom(
             log::hasRoom,
             () -> isDiskShort,
-            () -> isDiskExhausted,
+            () -> isReserveHalfUsed,
+() -> isDiskExhausted,
             bytes -> spareDisk.addAndGet(-bytes) >= 0),
         memoryRoom(),
         requestBudget,
@@ -413,7 +415,13 @@ public final class NodeFixture implements AutoCloseable {
     isDiskExhausted = true;
   }
 
-  /// The disk space that transactions across shards can still set aside.
+  /// Leaves only the part of the disk reserve that is for removals alone.
+public void useHalfOfReserve() {
+isDiskShort = true;
+isReserveHalfUsed = true;
+}
+
+/// The disk space that transactions across shards can still set aside.
   public AtomicLong spareDisk() {
     return spareDisk;
   }

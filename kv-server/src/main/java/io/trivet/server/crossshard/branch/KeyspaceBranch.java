@@ -378,7 +378,7 @@ final class KeyspaceBranch implements DraftBranch {
     if (refusal != null) {
       return refusal;
     }
-    if (!isBeyondReserve && !draining.onlyDrains()) {
+    if ((!isBeyondReserve && !draining.onlyDrains()) || branches.services.logRoom().refusesAdditions(draining)) {
       return KeyspaceBranches.rejected(ErrorText.DISK_RESERVE);
     }
     return draft.singleFrameBytes() > 0
