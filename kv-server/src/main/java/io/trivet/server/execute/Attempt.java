@@ -123,6 +123,8 @@ public final class Attempt {
     } catch (RuntimeException e) {
       takeBack(database);
       throw e;
+    } finally {
+      limits.end();
     }
   }
 

@@ -51,12 +51,13 @@ public final class DrainRule {
     onlyDrains = false;
   }
 
-  /// Whether a script has added data after a removal. A producer may do that too, so it must leave part of the reserve to the consumers.
-boolean hasAdded() {
-return addedBytes > 0;
-}
+  /// Whether a script has added data after a removal. A producer may do that too, so it must leave
+  /// part of the reserve to the consumers.
+  boolean hasAdded() {
+    return addedBytes > 0;
+  }
 
-/// Whether all writes so far may use the reserve.
+  /// Whether all writes so far may use the reserve.
   public boolean onlyDrains() {
     return onlyDrains;
   }

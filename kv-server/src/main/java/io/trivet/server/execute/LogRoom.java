@@ -22,21 +22,22 @@ public final class LogRoom {
   private final AtomicBoolean isLookDue = new AtomicBoolean();
   private final BooleanSupplier isDiskShort;
   private final BooleanSupplier isReserveHalfUsed;
-private final BooleanSupplier isDiskExhausted;
+  private final BooleanSupplier isDiskExhausted;
   private final LongPredicate setAside;
   private final LongAdder stalls = new LongAdder();
   private final ConcurrentLinkedQueue<Client> waiting = new ConcurrentLinkedQueue<>();
 
   /// `hasRoom` tells whether a frame of so many bytes fits; after a no, [#available] is called when
-  /// it is worth asking again. `isDiskShort` tells whether new data is refused, `isReserveHalfUsed` whether it is even after a removal, and
-  /// `isDiskExhausted` whether removals are too.
+  /// it is worth asking again. `isDiskShort` tells whether new data is refused, `isReserveHalfUsed`
+  /// whether it is even after a removal, and `isDiskExhausted` whether removals are too.
   public LogRoom(
       IntPredicate hasRoom,
       BooleanSupplier isDiskShort,
-      BooleanSupplier isReserveHalfUsed, BooleanSupplier isDiskExhausted,
+      BooleanSupplier isReserveHalfUsed,
+      BooleanSupplier isDiskExhausted,
       LongPredicate setAside) {
     this.isReserveHalfUsed = isReserveHalfUsed;
-this.isDiskExhausted = isDiskExhausted;
+    this.isDiskExhausted = isDiskExhausted;
     this.setAside = setAside;
     this.hasRoom = hasRoom;
     this.isDiskShort = isDiskShort;
@@ -56,11 +57,11 @@ this.isDiskExhausted = isDiskExhausted;
   }
 
   /// Whether writes that [only drain][DrainRule#onlyDrains] are refused for what they have added.
-public boolean refusesAdditions(DrainRule writes) {
-return writes.hasAdded() && isReserveHalfUsed.getAsBoolean();
-}
+  public boolean refusesAdditions(DrainRule writes) {
+    return writes.hasAdded() && isReserveHalfUsed.getAsBoolean();
+  }
 
-/// See [io.trivet.storage.upkeep.DiskReserve#setAside].
+  /// See [io.trivet.storage.upkeep.DiskReserve#setAside].
   public boolean setAside(long bytes) {
     return setAside.test(bytes);
   }

@@ -24,6 +24,14 @@ public interface MemoryRoom {
   /// @param isCollection whether they may become a part of a collection
   boolean isFor(long bytes, boolean isCollection);
 
+  /// Whether eviction may delete every key, as under the `allkeys-*` policies.
+  default boolean evictsAnyKey() {
+    return false;
+  }
+
+  /// See [io.trivet.storage.upkeep.Evictor#overdraw].
+  default void overdraw(long bytes) {}
+
   /// Waits until there is room; `completion` hears of it, or that there will be none, on any
   /// thread.
   void await(long bytes, boolean isCollection, ColdLoader.Completion completion);

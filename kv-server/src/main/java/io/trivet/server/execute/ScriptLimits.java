@@ -6,6 +6,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ServingState;
+import io.trivet.server.view.StorageFacts;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.OwnedTxn;
@@ -28,6 +29,12 @@ public final class ScriptLimits {
   /// What an argument of a write takes in the frame besides its bytes, about.
   private static final int WORD_BYTES = 16;
 
+  /// An overdraft grows in steps of at least this size, so small scripts have none.
+  private static final int OVERDRAFT_STEP_BYTES = 128 << 10;
+
+  /// What a new key takes besides its name and value, at most.
+  private static final int KEY_BYTES = 128;
+
   private final ExecutionServices services;
   private final Session session;
   private final OwnedTxn txn;
@@ -36,6 +43,8 @@ public final class ScriptLimits {
   private long looks;
   private int keyCount;
   private long lastReadBytes;
+  private long overdraftBytes;
+  private long keyspaceBytesBefore;
 
   public ScriptLimits(ExecutionServices services, Session session, OwnedTxn txn, boolean isBrief) {
     this.services = services;
@@ -85,12 +94,42 @@ public final class ScriptLimits {
   /// arguments of a write, and the name of each key that it has not seen before.
   ///
   /// @throws NoRoomException if it is one too many (I36)
+  /// @throws RollbackException if the scripts have added more than their cache can hold
   void count(CommandSpec spec, Request request) {
+    deferEviction();
     long bytes = txn.keyCount() > keyCount ? lastReadBytes : 0;
     keyCount = txn.keyCount();
     boolean writes = spec.has(CommandFlag.WRITE) || spec.has(CommandFlag.MAY_REPLICATE);
     lastReadBytes = writes ? 0 : request.wordBytes();
     txn.heap()
         .hold(bytes + (writes ? request.wordBytes() + (long) WORD_BYTES * request.count() : 0));
+  }
+
+  /// A cache evicts for a script only after it has succeeded (ADR 0129). The estimate is generous,
+  /// and includes the room that the script needs for its arguments.
+  private void deferEviction() {
+    long writtenBytes = txn.changedBytes() + txn.heap().paddedBytes();
+    long bytes = 2 * writtenBytes + KEY_BYTES * Math.min(txn.keyCount(), writtenBytes);
+    if (bytes - overdraftBytes < OVERDRAFT_STEP_BYTES || !services.memoryRoom().evictsAnyKey()) {
+      return;
+    }
+    StorageFacts storage = session.server().storage();
+    if (overdraftBytes == 0) {
+      keyspaceBytesBefore = storage.keyspaceBytes();
+    }
+    services.memoryRoom().overdraw(bytes - overdraftBytes);
+    overdraftBytes = bytes;
+    if (Math.min(bytes, storage.keyspaceBytes() - keyspaceBytesBefore)
+        > storage.keyspaceLimitBytes()) {
+      throw RollbackException.withError(ErrorText.OUT_OF_MEMORY);
+    }
+  }
+
+  /// The attempt has succeeded or was rolled back.
+  void end() {
+    if (overdraftBytes > 0) {
+      services.memoryRoom().overdraw(-overdraftBytes);
+      overdraftBytes = 0;
+    }
   }
 }

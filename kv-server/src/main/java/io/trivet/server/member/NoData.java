@@ -31,7 +31,8 @@ final class NoData implements NodeData, StorageFacts, SaveControl, DebugControl 
 
   private final Keyspace keyspace;
   private final CommitWatermark watermark = new CommitWatermark(0, ReleasePermit.ALWAYS);
-  private final LogRoom logRoom = new LogRoom(_ -> true, () -> false, () -> false, () -> false, _ -> true);
+  private final LogRoom logRoom =
+      new LogRoom(_ -> true, () -> false, () -> false, () -> false, _ -> true);
   private final WorkerPool workers;
   private final Clock clock;
   private final AllCheckpoints ofNode;

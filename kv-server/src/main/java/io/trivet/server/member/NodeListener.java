@@ -34,7 +34,12 @@ final class NodeListener implements StorageListener {
   private volatile LogListener progress = new LogListener() {};
   private volatile @Nullable NodeSaves saves;
   private final LogRoom logRoom =
-      new LogRoom(this::hasRoom, this::isDiskShort, this::isReserveHalfUsed, this::isDiskExhausted, this::setAside);
+      new LogRoom(
+          this::hasRoom,
+          this::isDiskShort,
+          this::isReserveHalfUsed,
+          this::isDiskExhausted,
+          this::setAside);
 
   /// @param restart has the member begin anew, without waiting for that
   /// @param halt ends the process
@@ -203,11 +208,13 @@ final class NodeListener implements StorageListener {
   }
 
   private boolean isReserveHalfUsed() {
-Storage opened = storage;
-return opened != null && !isVolatile() && opened.diskReserve().isHalfUsed(opened.options().log().segmentBytes());
-}
+    Storage opened = storage;
+    return opened != null
+        && !isVolatile()
+        && opened.diskReserve().isHalfUsed(opened.options().log().segmentBytes());
+  }
 
-private boolean isDiskExhausted() {
+  private boolean isDiskExhausted() {
     Storage opened = storage;
     return opened != null
         && (opened.log().isDiskFull()

@@ -181,6 +181,16 @@ final class StoredData implements NodeData {
       public void await(long bytes, boolean isCollection, ColdLoader.Completion completion) {
         storage.awaitMemory(bytes, isCollection, completion::done);
       }
+
+      @Override
+      public boolean evictsAnyKey() {
+        return storage.evictor().policy().mayDelete(false);
+      }
+
+      @Override
+      public void overdraw(long bytes) {
+        storage.evictor().overdraw(bytes);
+      }
     };
   }
 

@@ -144,16 +144,16 @@ final class DiskShortTest {
     assertThat(client.ask("EXEC")).isEqualTo("*1\r\n$-1\r\n");
   }
 
-@Test
-void aProducerThatStartsWithARemovalLeavesHalfOfTheReserveToConsumers() {
-String produce = "redis.call('DEL', 'marker') return redis.call('RPUSH', 'l', 'job')";
-client.ask("RPUSH", "l", "a", "b");
-client.ask("SET", "marker", "1");
-node.useHalfOfReserve();
+  @Test
+  void aProducerThatStartsWithARemovalLeavesHalfOfTheReserveToConsumers() {
+    String produce = "redis.call('DEL', 'marker') return redis.call('RPUSH', 'l', 'job')";
+    client.ask("RPUSH", "l", "a", "b");
+    client.ask("SET", "marker", "1");
+    node.useHalfOfReserve();
 
-assertThat(client.ask("EVAL", produce, "0")).isEqualTo(REFUSAL);
-assertThat(client.ask("EXISTS", "marker")).isEqualTo(":1\r\n");
-assertThat(client.ask("LPOP", "l")).isEqualTo("$1\r\na\r\n");
-assertThat(client.ask("EVAL", "return redis.call('LPOP', 'l')", "0")).isEqualTo("$1\r\nb\r\n");
-}
+    assertThat(client.ask("EVAL", produce, "0")).isEqualTo(REFUSAL);
+    assertThat(client.ask("EXISTS", "marker")).isEqualTo(":1\r\n");
+    assertThat(client.ask("LPOP", "l")).isEqualTo("$1\r\na\r\n");
+    assertThat(client.ask("EVAL", "return redis.call('LPOP', 'l')", "0")).isEqualTo("$1\r\nb\r\n");
+  }
 }

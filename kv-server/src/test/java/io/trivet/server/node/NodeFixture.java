@@ -122,7 +122,7 @@ public final class NodeFixture implements AutoCloseable {
   private boolean isLogHeld;
   private volatile boolean isDiskShort;
   private volatile boolean isReserveHalfUsed;
-private volatile boolean isDiskExhausted;
+  private volatile boolean isDiskExhausted;
   private final AtomicLong spareDisk = new AtomicLong(Long.MAX_VALUE);
   private volatile boolean mayWrite = true;
   private volatile boolean mayAnswer = true;
@@ -247,7 +247,7 @@ private volatile boolean isDiskExhausted;
             log::hasRoom,
             () -> isDiskShort,
             () -> isReserveHalfUsed,
-() -> isDiskExhausted,
+            () -> isDiskExhausted,
             bytes -> spareDisk.addAndGet(-bytes) >= 0),
         memoryRoom(),
         requestBudget,
@@ -416,12 +416,12 @@ private volatile boolean isDiskExhausted;
   }
 
   /// Leaves only the part of the disk reserve that is for removals alone.
-public void useHalfOfReserve() {
-isDiskShort = true;
-isReserveHalfUsed = true;
-}
+  public void useHalfOfReserve() {
+    isDiskShort = true;
+    isReserveHalfUsed = true;
+  }
 
-/// The disk space that transactions across shards can still set aside.
+  /// The disk space that transactions across shards can still set aside.
   public AtomicLong spareDisk() {
     return spareDisk;
   }

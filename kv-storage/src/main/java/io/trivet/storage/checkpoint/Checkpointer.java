@@ -121,7 +121,7 @@ public final class Checkpointer {
   private volatile long reclaimUntilNs;
   private volatile boolean awaitsCommit;
   private volatile boolean isFlushing;
-private volatile boolean isMemoryShort;
+  private volatile boolean isMemoryShort;
 
   private volatile Phase phase = Phase.BETWEEN;
 
@@ -233,9 +233,9 @@ private volatile boolean isMemoryShort;
   }
 
   /// Whether a checkpoint is in progress or has changes to write, and the disk has space for it.
-public boolean isWorking() {
-boolean canProceed = phase == Phase.BETWEEN ? unsavedBytes() > 0 : !awaitsCommit;
-return (canProceed || isFlushing || log.expectsCommit()) && store.shortage() == null;
+  public boolean isWorking() {
+    boolean canProceed = phase == Phase.BETWEEN ? unsavedBytes() > 0 : !awaitsCommit;
+    return (canProceed || isFlushing || log.expectsCommit()) && store.shortage() == null;
   }
 
   /// Every frame up to here is in the store.
@@ -629,11 +629,11 @@ return (canProceed || isFlushing || log.expectsCommit()) && store.shortage() == 
   /// What was written may leave memory then.
   private void flush() throws StoreException {
     isMemoryShort = false;
-isFlushing = true;
-store.flush();
-unflushed.forEach(source::flushed);
-unflushed.clear();
-isFlushing = false;
+    isFlushing = true;
+    store.flush();
+    unflushed.forEach(source::flushed);
+    unflushed.clear();
+    isFlushing = false;
   }
 
   /// The counts go last, and in order: while one is left, a restart knows the space and drops it.
@@ -665,8 +665,8 @@ isFlushing = false;
   }
 
   private boolean isStable(long version) throws IOException {
-awaitsCommit = log.committedSequence() < version;
-if (log.stableSequence() < version && !awaitsCommit) {
+    awaitsCommit = log.committedSequence() < version;
+    if (log.stableSequence() < version && !awaitsCommit) {
       log.makeDurable();
     }
     boolean isStable = log.stableSequence() >= version;

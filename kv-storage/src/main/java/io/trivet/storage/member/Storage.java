@@ -454,8 +454,10 @@ public final class Storage implements AutoCloseable {
     committedSequence = committed;
     BooleanSupplier isWriting = () -> standby.isPrimary() && mayWrite.getAsBoolean();
     var stable = new LogProgress(log(), committed, standby::checkpointableSequence, isWriting);
-CheckpointListener events = checkpointListener();
-Checkpointer made = new Checkpointer(keyspace(), store(), stable, recovery.manifest(), options.checkpoint(), clock, events);
+    CheckpointListener events = checkpointListener();
+    Checkpointer made =
+        new Checkpointer(
+            keyspace(), store(), stable, recovery.manifest(), options.checkpoint(), clock, events);
     CheckpointThread checkpoints = new CheckpointThread(made);
     UpkeepThreads shared = UpkeepThreads.of(partitions("housekeeping-"), this::transaction);
     upkeepThreads = shared;

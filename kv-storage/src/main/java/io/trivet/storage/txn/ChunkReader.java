@@ -111,9 +111,9 @@ public final class ChunkReader {
     int end = (int) Math.min(to - offset, pages.tree(tree).size());
     List<ChunkCell> cells = walk(pages.tree(tree), (int) (from - offset), end, maxBytes);
     if (tree == 1 && from == offset && type == ValueType.HASH) {
-cells.set(0, ChunkAppender.withWatermark(cells.getFirst(), pages));
-}
-return new ValueChunk(type, tree, pages.seed(), from, cells);
+      cells.set(0, ChunkAppender.withWatermark(cells.getFirst(), pages));
+    }
+    return new ValueChunk(type, tree, pages.seed(), from, cells);
   }
 
   private ValueChunk readBlocks(long from, long to) {

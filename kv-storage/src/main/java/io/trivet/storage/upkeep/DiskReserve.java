@@ -49,20 +49,20 @@ public final class DiskReserve {
   /// True if even removals are to be refused. They may use the reserve but for the WAL's next
   /// segment and an eighth for the checkpoint that frees their space, and always half of it.
   public boolean isExhausted(long segmentBytes) {
-return isBelow(floorBytes(segmentBytes));
-}
+    return isBelow(floorBytes(segmentBytes));
+  }
 
-/// True if half of what removals may use is gone. The rest is for those that add nothing.
-public boolean isHalfUsed(long segmentBytes) {
-return isBelow((reserveBytes + floorBytes(segmentBytes)) / 2);
-}
+  /// True if half of what removals may use is gone. The rest is for those that add nothing.
+  public boolean isHalfUsed(long segmentBytes) {
+    return isBelow((reserveBytes + floorBytes(segmentBytes)) / 2);
+  }
 
-private long floorBytes(long segmentBytes) {
-return Math.min(reserveBytes / 2, segmentBytes + reserveBytes / 8);
-}
+  private long floorBytes(long segmentBytes) {
+    return Math.min(reserveBytes / 2, segmentBytes + reserveBytes / 8);
+  }
 
-private boolean isBelow(long keptBytes) {
-return spareBytes != Long.MAX_VALUE && freeBytes - setAsideBytes.get() < keptBytes;
+  private boolean isBelow(long keptBytes) {
+    return spareBytes != Long.MAX_VALUE && freeBytes - setAsideBytes.get() < keptBytes;
   }
 
   /// The free space at the last look; 0 before the first. Does not block.

@@ -10,6 +10,7 @@ import io.trivet.storage.thread.Partitions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -96,6 +97,7 @@ public final class Evictor implements ReadRoom {
   /// Calls of [#goOn]: a request is still loading keys, which can be evicted once it has run.
   private final LongAdder loadSteps = new LongAdder();
 
+  private final AtomicLong overdraftBytes = new AtomicLong();
   private final Lock largeReads = new ReentrantLock();
 
   private volatile Partitions partitions = Partitions.ONE;
@@ -192,10 +194,27 @@ public final class Evictor implements ReadRoom {
   public long excessBytes() {
     long limit = limitBytes();
     long used = presentBytes() - keyspace.nativePages().deferredBytes();
+    used -= Math.clamp(used - limit, 0, grantedOverdraft(limit));
     MemoryWaits.Wait next = waits.first();
     return next == null
         ? used - limit
         : Math.max(used - limit, used + next.bytes() - withSlack(limit, next));
+  }
+
+  /// Defers eviction for so many more bytes, which may yet be rolled back; negative to end that
+  /// (ADR 0129).
+  public void overdraw(long bytes) {
+    overdraftBytes.addAndGet(bytes);
+  }
+
+  /// At most twice the limit, and only what the machine has beyond that limit.
+  private long grantedOverdraft(long limit) {
+    long wanted = overdraftBytes.get();
+    if (wanted == 0) {
+      return 0;
+    }
+    long spare = Math.max(0, memory.limitBytes(0, collectionBytes()) - limit);
+    return Math.min(2 * Math.min(wanted / 2, limit), spare);
   }
 
   /// Whether large collections take more than their part, so that some of them must go.
@@ -574,7 +593,8 @@ public final class Evictor implements ReadRoom {
 
   private boolean hasRoom(long bytes, boolean isCollection, int slackShift, long allowedBytes) {
     long present = collectionBytes();
-    return isWithin(presentBytes() + bytes, memory.limitBytes(allowedBytes, present), slackShift)
+    long limit = memory.limitBytes(allowedBytes, present);
+    return isWithin(presentBytes() + bytes - grantedOverdraft(limit), limit, slackShift)
         && (!isCollection || present + bytes <= collections.admissionBytes(slackShift));
   }
 

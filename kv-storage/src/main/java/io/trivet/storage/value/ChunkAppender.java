@@ -36,11 +36,11 @@ public final class ChunkAppender {
   }
 
   /// The first cell of a hash's second tree, as a chunk has it.
-public static ChunkCell withWatermark(ChunkCell first, PageSet hash) {
-return new ChunkCell(first.key(), first.name(), first.payload(), PagedFields.watermarkOf(hash));
-}
+  public static ChunkCell withWatermark(ChunkCell first, PageSet hash) {
+    return new ChunkCell(first.key(), first.name(), first.payload(), PagedFields.watermarkOf(hash));
+  }
 
-/// Notes the cold pages that [#append] needs.
+  /// Notes the cold pages that [#append] needs.
   public static void wantEnd(PagedForm form) {
     for (int i = 0; i < form.pages().treeCount(); i++) {
       PageTree tree = form.pages().tree(i);

@@ -40,11 +40,11 @@ final class PagedFields {
   /// See [HashValue#watermarkMs()].
   long watermarkMs() {
     return watermarkOf(pages);
-}
+  }
 
-/// The same from the pages of a hash.
-static long watermarkOf(PageSet pages) {
-return Math.max(HashValue.NEVER, -pages.note());
+  /// The same from the pages of a hash.
+  static long watermarkOf(PageSet pages) {
+    return Math.max(HashValue.NEVER, -pages.note());
   }
 
   /// See [HashValue#watermarkMs(long)].

@@ -45,11 +45,11 @@ class DiskReserveTest {
     assertThat(reserve.isExhausted(5000)).isFalse();
     assertThat(reserve.setAside(1)).isFalse();
     assertThat(reserve.isExhausted(5000)).isTrue();
-disk.limitTo(751);
-look();
-assertThat(reserve.isHalfUsed(5000)).isFalse();
-reserve.setAside(1);
-assertThat(reserve.isHalfUsed(5000)).isTrue();
+    disk.limitTo(751);
+    look();
+    assertThat(reserve.isHalfUsed(5000)).isFalse();
+    reserve.setAside(1);
+    assertThat(reserve.isHalfUsed(5000)).isTrue();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.trivet.server.crossshard.branch;
 
+import io.trivet.server.command.ChunkLimits;
 import io.trivet.server.crossshard.host.DraftBranch;
 import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.Claim;
@@ -289,12 +290,20 @@ final class KeyspaceBranch implements DraftBranch {
           .services
           .memoryRoom()
           .await(
-              2 * draft.bytes(),
+              2 * (defersEviction() ? grownBytes : draft.bytes()),
               false,
               failure ->
                   branches.onLoop(
                       () -> roomAwaited(failure == null || step.allowsOom(), done, refused)));
     }
+  }
+
+  /// A cache need not evict for a whole draft that may yet be refused, because each batch of its
+  /// finish waits for memory (ADR 0129).
+  private boolean defersEviction() {
+    return branches.services.memoryRoom().evictsAnyKey()
+        && ChunkLimits.of(branches.server) != null
+        && 2 * draft.bytes() <= branches.server.storage().keyspaceLimitBytes();
   }
 
   /// As on one shard, a script that may exceed the limit does not wait once memory is full. Nor
@@ -378,7 +387,8 @@ final class KeyspaceBranch implements DraftBranch {
     if (refusal != null) {
       return refusal;
     }
-    if ((!isBeyondReserve && !draining.onlyDrains()) || branches.services.logRoom().refusesAdditions(draining)) {
+    if ((!isBeyondReserve && !draining.onlyDrains())
+        || branches.services.logRoom().refusesAdditions(draining)) {
       return KeyspaceBranches.rejected(ErrorText.DISK_RESERVE);
     }
     return draft.singleFrameBytes() > 0
