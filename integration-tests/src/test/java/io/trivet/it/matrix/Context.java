@@ -71,6 +71,7 @@ enum Context {
     if (this == WATCH) {
       WireReply watched =
           client.call(Stream.concat(Stream.of("WATCH"), Call.keysOf(calls).stream()).toList());
+      assertThat(Replies.isOverLimit(watched)).as("WATCH needs no values: %s", watched).isFalse();
       if (watched.isError()) {
         return watched;
       }

@@ -4,6 +4,7 @@ import io.trivet.server.command.ChunkLimits;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.ScriptRunner;
+import io.trivet.server.execute.ColdLoader;
 import io.trivet.server.route.CrossShardRules;
 import io.trivet.server.session.Session;
 import io.trivet.storage.keyspace.Keyspace;
@@ -26,7 +27,8 @@ final class DraftRestart {
 
   /// The limit of a request's load. Beyond the memory limit, all other clients would have to wait.
   static long maxLoadBytes(Session session, boolean mayRestart) {
-    return mayRestart ? ChunkLimits.memoryBytes(session.server()) : Long.MAX_VALUE;
+    long limitBytes = ChunkLimits.memoryBytes(session.server());
+    return mayRestart ? limitBytes : ColdLoader.maxBytes(limitBytes);
   }
 
   /// Whether a load has failed for lack of memory.

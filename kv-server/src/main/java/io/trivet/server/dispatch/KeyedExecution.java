@@ -29,6 +29,7 @@ import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ScanLimitException;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ValueType;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
@@ -173,7 +174,11 @@ final class KeyedExecution {
     int epoch = CrossShardRules.epochOf(session); // first: it must not be newer than the versions
     var _ = lock(call);
     List<Bytes> keys = keys(call);
-    txn.requireResident(keys); // what has expired is deleted now: it is no change later
+    // What has expired is deleted now: it is no change later. Only for fields that needs the value.
+    KeyLocks metadata = new KeyLocks();
+    keys.forEach(key -> metadata.add(session.databaseIndex(), key, false));
+    metadata.requireResident(txn);
+    txn.requireResident(keys.stream().filter(key -> txn.type(key) == ValueType.HASH).toList());
     runner.commit();
     List<Transaction.Watched> watches =
         keys.stream().map(key -> exec.watched(session.databaseIndex(), key, epoch, txn)).toList();

@@ -337,6 +337,9 @@ final class WorkerExecution {
         reads.end();
         return null;
       }
+      if (policy.waitsBeforeLoad(miss)) {
+        var _ = awaitEnd(done -> services.memoryRoom().await(0, false, done));
+      }
       boolean mayRestart =
           DraftRestart.isPossible(job.client.session(), job.spec, runner.txn().keyspace());
       long maxBytes = DraftRestart.maxLoadBytes(job.client.session(), mayRestart);

@@ -1,6 +1,7 @@
 package io.trivet.server.execute;
 
 import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.memory.RequestBudget;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,12 @@ public interface ColdLoader {
     ///
     /// @param failure null if memory now knows them; else nothing is known about them
     void done(@Nullable IOException failure);
+  }
+
+  /// The limit of a load for a request that needs all its values together. It may exceed a small
+  /// `maxmemory`, but must leave the heap room to grow.
+  static long maxBytes(long memoryLimitBytes) {
+    return Math.max(memoryLimitBytes, RequestBudget.NODE_BYTES);
   }
 
   /// Loads the keys, or the knowledge that they are absent; `completion` hears of it in any case.

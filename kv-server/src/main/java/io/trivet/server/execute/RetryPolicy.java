@@ -56,6 +56,12 @@ public record RetryPolicy(int memoryWaits, long bytesToAwait, int lastingMisses)
     return Math.max(needed, bytesToAwait + growth);
   }
 
+  /// Whether to wait for memory before loading what was missed. Another request may fill memory for
+  /// a moment, and all attempts would be used up meanwhile.
+  public boolean waitsBeforeLoad(ColdMissException miss) {
+    return lastingMisses == MAX_LASTING_MISSES / 2 && miss.passingBytes() > 0;
+  }
+
   /// Why the request must not run again, or null.
   public @Nullable CommandError refusal() {
     return memoryWaits > MAX_MEMORY_WAITS || lastingMisses >= MAX_LASTING_MISSES

@@ -25,6 +25,18 @@ final class RetryPolicyTest {
   }
 
   @Test
+  void aWalkOverPagesWaitsForMemoryOnceBeforeItIsRefused() {
+    ColdMissException pages = new ColdMissException(List.of(), 4096);
+    int waits = 0;
+    RetryPolicy policy = RetryPolicy.INITIAL;
+    for (; policy.refusal() == null; policy = policy.after(new Abort.Cold(pages), true)) {
+      waits += policy.waitsBeforeLoad(pages) ? 1 : 0;
+      assertThat(policy.waitsBeforeLoad(new ColdMissException(List.of()))).isFalse();
+    }
+    assertThat(waits).isOne();
+  }
+
+  @Test
   void onlyTheMissesOfALastingTransactionCountAsAShortage() {
     Abort miss = new Abort.Cold(new ColdMissException(List.of()));
     RetryPolicy brief = RetryPolicy.INITIAL;

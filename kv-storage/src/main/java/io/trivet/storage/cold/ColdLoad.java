@@ -296,8 +296,10 @@ final class ColdLoad implements ReadPool.Task {
       guessedBytes += bytes;
     } else if (share != null) {
       unseenBytes += bytes;
-      loadedBytes += bytes;
-      largestBytes = Math.max(largestBytes, bytes);
+      if (key.blocks().isEmpty()) { // pages have their own limit
+        loadedBytes += bytes;
+        largestBytes = Math.max(largestBytes, bytes);
+      }
       share.add(bytes);
     }
   }
