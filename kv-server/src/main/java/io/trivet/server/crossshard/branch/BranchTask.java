@@ -5,6 +5,7 @@ import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.Outcome;
 import io.trivet.server.crossshard.protocol.Refusal;
 import io.trivet.server.execute.Abort;
+import io.trivet.server.execute.ColdLoader;
 import io.trivet.server.execute.ColdReads;
 import io.trivet.server.execute.ErrorReplies;
 import io.trivet.server.execute.RetryPolicy;
@@ -226,11 +227,17 @@ final class BranchTask {
       isLasting = true;
       reads.end();
       start();
+    } else if (policy.waitsBeforeLoad(miss)) {
+      branches.services.memoryRoom().await(0, false, _ -> branches.onLoop(() -> startLoad(miss)));
     } else {
-      long maxBytes =
-          work.isDivisible() ? ChunkLimits.memoryBytes(branches.server) / 2 : Long.MAX_VALUE;
-      branches.services.coldLoader().load(miss.keys(), maxBytes, this::waited);
+      startLoad(miss);
     }
+  }
+
+  private void startLoad(ColdMissException miss) {
+    long limitBytes = ChunkLimits.memoryBytes(branches.server);
+    long maxBytes = work.isDivisible() ? limitBytes / 2 : ColdLoader.maxBytes(limitBytes);
+    branches.services.coldLoader().load(miss.keys(), maxBytes, this::waited);
   }
 
   private void waited(@Nullable IOException failure) {
