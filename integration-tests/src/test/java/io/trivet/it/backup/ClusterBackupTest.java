@@ -122,8 +122,7 @@ final class ClusterBackupTest {
       failOver();
       counter.awaitMore();
       long least = counter.acknowledged.get();
-      long timeMs = System.currentTimeMillis();
-      Patience.until(() -> "the next millisecond", () -> System.currentTimeMillis() > timeMs);
+      long timeMs = passedMillisecond().toEpochMilli();
       long most = counter.acknowledged.get() + 1;
       awaitArchive();
 
@@ -147,14 +146,15 @@ final class ClusterBackupTest {
       failOver();
       assertAll(wire, 1, "before the backup");
       setAll(wire, 15, "after the failover");
-      long timeMs = System.currentTimeMillis();
-      Patience.until(() -> "the next millisecond", () -> System.currentTimeMillis() > timeMs);
+      Instant acknowledged = passedMillisecond();
+      // Until its finish, which a read waits for, shard 1 has the write only in a prepare record.
+      assertAll(wire, 15, "after the failover");
+      Instant finished = passedMillisecond();
       setAll(wire, 1, "too late");
       awaitArchive();
-      Instant time = Instant.ofEpochMilli(timeMs);
 
       Path dir = folder.resolve("n1");
-      Tool.restore(place(), "--to-time", time, "--dir", dir, "--node", "n1").success();
+      Tool.restore(place(), "--to-time", finished, "--dir", dir, "--node", "n1").success();
       Map<Integer, String> keysOfShard1 = new TreeMap<>();
       try (Snapshot shard = Snapshot.open(dir.resolve("shard-1"))) {
         shard.forEach(0, key -> keysOfShard1.put(key.database(), key.key().toString()));
@@ -162,10 +162,17 @@ final class ClusterBackupTest {
       assertThat(keysOfShard1).containsEntry(1, "b").containsEntry(15, "b");
 
       Patience.until(() -> "a flush", () -> !wire.call("FLUSHALL").isError());
-      Tool.restore(place(), "--to-time", time, "--into", ADDRESS).success();
+      Tool.restore(place(), "--to-time", acknowledged, "--into", ADDRESS).success();
       assertAll(wire, 1, "before the backup");
       assertAll(wire, 15, "after the failover");
     }
+  }
+
+  /// Returns the current millisecond once it is over.
+  private static Instant passedMillisecond() {
+    long timeMs = System.currentTimeMillis();
+    Patience.until(() -> "the next millisecond", () -> System.currentTimeMillis() > timeMs);
+    return Instant.ofEpochMilli(timeMs);
   }
 
   private static void setAll(Wire wire, int database, String value) throws IOException {
