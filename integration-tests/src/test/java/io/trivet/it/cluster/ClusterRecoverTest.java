@@ -49,7 +49,7 @@ final class ClusterRecoverTest {
         () -> nodes.kv("status @1").output(),
         () ->
             nodes
-                .kv("status")
+                .kv("status @1")
                 .output()
                 .contains("shard 1: no copy serves: the in-sync copy on n2"));
     assertThat(nodes.kv("status @1").output()).contains("kv cluster recover");

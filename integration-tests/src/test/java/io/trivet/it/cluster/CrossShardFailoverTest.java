@@ -143,8 +143,9 @@ final class CrossShardFailoverTest {
 
   private static void awaitProgress(
       ProcessCluster nodes, List<Transfers> clients, List<Future<?>> running) {
+    List<Long> before = clients.stream().map(client -> client.acknowledged.get()).toList();
     for (Transfers client : clients) {
-      long wanted = client.acknowledged.get() + 20;
+      long wanted = before.get(clients.indexOf(client)) + 20;
       Patience.until(
           nodes::logs,
           () -> client.acknowledged.get() >= wanted || running.stream().anyMatch(Future::isDone));

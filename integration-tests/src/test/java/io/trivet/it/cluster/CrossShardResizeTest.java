@@ -108,8 +108,9 @@ final class CrossShardResizeTest {
   }
 
   private void awaitProgress() throws Exception {
+    List<Long> before = tellers.stream().map(teller -> teller.acknowledged.get()).toList();
     for (Teller teller : tellers) {
-      long wanted = teller.acknowledged.get() + 20;
+      long wanted = before.get(tellers.indexOf(teller)) + 20;
       Future<?> thread = running.get(tellers.indexOf(teller));
       Patience.until(cluster::logs, () -> teller.acknowledged.get() >= wanted || thread.isDone());
       if (thread.isDone()) {

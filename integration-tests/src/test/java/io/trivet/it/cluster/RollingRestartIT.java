@@ -94,8 +94,9 @@ final class RollingRestartIT {
 
   /// Lets each writer go on for a while; the longest wait for a reply since the last call.
   private long longestPauseMs(List<Writer> writers) {
+    List<Long> before = writers.stream().map(Writer::count).toList();
     for (Writer writer : writers) {
-      long goal = writer.count() + WRITES_PER_STEP;
+      long goal = before.get(writers.indexOf(writer)) + WRITES_PER_STEP;
       Patience.until(cluster::logs, () -> writer.count() >= goal || writer.failure != null);
     }
     return TimeUnit.NANOSECONDS.toMillis(
