@@ -11,8 +11,10 @@ record Unit(Stage stage, String name, List<TestMethod> tests, List<String> prope
     return tests.getFirst().module();
   }
 
-  /// Real servers have timeouts, which a busy neighbor would trigger.
+  /// Clusters of processes need both cores, or their timeouts expire. The server tests of the other
+  /// modules mostly wait.
   boolean runsAlone() {
-    return !stage.isDeterministic() || module().equals("integration-tests");
+    return module().equals("integration-tests")
+        || !(stage.isDeterministic() || stage == Stage.SERVERS);
   }
 }

@@ -3,6 +3,7 @@ package io.trivet.it.suite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -11,8 +12,10 @@ import java.util.stream.Stream;
 
 /// Divides tests into units.
 ///
-/// The full suite has every test in its stage, and seeded classes again in the stage `seeds`. The
-/// soak has the classes that `.ci/sizes` lists for it, all other seeded classes, and the stages
+/// The full suite has every test in its stage, and seeded classes again in the stage `seeds`, which
+/// replaces their run in `simulations`.
+///
+/// The soak has the classes that `.ci/sizes` lists for it, all other seeded classes, and the stages
 /// that the full suite runs without the optimizing compiler.
 ///
 /// @param rotation selects new seeds and the offsets of sweeps
@@ -46,7 +49,19 @@ record UnitPlanner(
                       ? quickUnits(group, members)
                       : units(stage, group, members)));
     }
-    return units;
+    return withoutRepeatedSimulations(units);
+  }
+
+  /// The stage `seeds` starts with the seeds that `simulations` would run.
+  private static List<Unit> withoutRepeatedSimulations(List<Unit> units) {
+    Set<TestMethod> seeded =
+        units.stream()
+            .filter(unit -> unit.stage() == Stage.SEEDS)
+            .flatMap(unit -> unit.tests().stream())
+            .collect(Collectors.toSet());
+    return units.stream()
+        .filter(unit -> unit.stage() != Stage.SIMULATIONS || !seeded.containsAll(unit.tests()))
+        .toList();
   }
 
   /// More seeds add nothing to a planted bug, which ends at the first seed that finds it.

@@ -46,6 +46,17 @@ final class UnitPlannerTest {
   }
 
   @Test
+  void aSeededSimulationRunsOnlyOnce() {
+    List<TestMethod> tests =
+        List.of(
+            test(Stage.SIMULATIONS, "PlainTest", "a"), test(Stage.SIMULATIONS, "SeededTest", "a"));
+
+    assertThat(new UnitPlanner(false, List.of(), 7, _ -> false).plan(tests))
+        .map(Unit::name)
+        .containsExactly("simulations/PlainTest", "seeds/SeededTest");
+  }
+
+  @Test
   void soakDividesSeedsIntoParts() {
     List<Unit> units = plan(true, "soak seeds SeededTest 2 seeds=500");
 

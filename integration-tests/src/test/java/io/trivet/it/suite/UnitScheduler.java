@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Runs the units that have not passed: deterministic ones two at a time, longest first, and then
-/// the others alone. Earlier failures come last, so that they cannot use up every limited run.
+/// Runs the units that have not passed: two at a time, longest first, and then those that must run
+/// alone. Earlier failures come last, so that they cannot use up every limited run.
 ///
 /// Threads: one calls [#run].
 final class UnitScheduler {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(30)
 final class UnitSchedulerTest implements UnitScheduler.Launcher {
-  private final List<Unit> servers = units(Stage.SERVERS, "a", "b", "c");
+  private final List<Unit> servers = units(Stage.UPGRADE, "a", "b", "c");
   private final List<String> started = new CopyOnWriteArrayList<>();
   private final Set<String> failing = new HashSet<>();
   private final Phaser pair = new Phaser(2);
@@ -81,6 +81,15 @@ final class UnitSchedulerTest implements UnitScheduler.Launcher {
     assertThat(passes("hash", all)).isTrue();
     assertThat(started.subList(0, 2)).containsExactlyInAnyOrder("4", "3");
     assertThat(started).endsWith("a", "b", "c");
+  }
+
+  @Test
+  void serverTestsRunAloneOnlyInTheIntegrationModule() {
+    for (String module : WorkerLauncher.MODULES) {
+      TestMethod test = new TestMethod(module, Stage.SERVERS, "ATest", "a", "", false, "a");
+      assertThat(new Unit(Stage.SERVERS, "a", List.of(test), List.of()).runsAlone())
+          .isEqualTo(module.equals("integration-tests"));
+    }
   }
 
   private boolean passes(String hash, List<Unit> units) throws Exception {
