@@ -39,46 +39,50 @@ final class BusyClients implements AutoCloseable {
 
   private record Client(AtomicLong rounds, int progress, Future<?> running) {}
 
-BusyClients(ProcessCluster nodes) { this.nodes = nodes; }
+  BusyClients(ProcessCluster nodes) {
+    this.nodes = nodes;
+  }
 
-/// Starts counters, transactions across shards, queues and subscribers.
-void startWriters() throws IOException {
-        for (int i = 0; i < 3; i++) {
-          String name = "-" + i;
-          start((wire, number) -> count(wire, number, "{c}one" + name, 1));
-          start((wire, number) -> count(wire, number, "{a}many" + name, 20));
-          start((wire, number) -> transfer(wire, number, name));
-          startQueue("{c}jobs" + name);
-          startQueue("{b}idle" + name, "{c}tasks" + name);
-          for (String tag : List.of("{a}", "{b}", "{c}")) {
-            Round shared = (wire, number) -> share(wire, tag, tag + number + name);
-            start(SHARED_ROUNDS_OF_PROGRESS, shared);
-            startResults(tag + "result" + name);
-          }
-        }
-}
+  /// Starts counters, transactions across shards, queues and subscribers.
+  void startWriters() throws IOException {
+    for (int i = 0; i < 3; i++) {
+      String name = "-" + i;
+      start((wire, number) -> count(wire, number, "{c}one" + name, 1));
+      start((wire, number) -> count(wire, number, "{a}many" + name, 20));
+      start((wire, number) -> transfer(wire, number, name));
+      startQueue("{c}jobs" + name);
+      startQueue("{b}idle" + name, "{c}tasks" + name);
+      for (String tag : List.of("{a}", "{b}", "{c}")) {
+        Round shared = (wire, number) -> share(wire, tag, tag + number + name);
+        start(SHARED_ROUNDS_OF_PROGRESS, shared);
+        startResults(tag + "result" + name);
+      }
+    }
+  }
 
-/// Starts pipelines of reads and writes, which survive a failover from peer version 4 on.
-void startMixedPipelines() {
-for (int i = 0; i < 3; i++) {
-String name = "-" + i;
-start((wire, number) -> readAndCount(wire, number, "{c}read" + name, false));
-start((wire, number) -> readAndCount(wire, number, "{a}tracked" + name, true));
-}
-}
+  /// Starts pipelines of reads and writes, which survive a failover from peer version 4 on.
+  void startMixedPipelines() {
+    for (int i = 0; i < 3; i++) {
+      String name = "-" + i;
+      start((wire, number) -> readAndCount(wire, number, "{c}read" + name, false));
+      start((wire, number) -> readAndCount(wire, number, "{a}tracked" + name, true));
+    }
+  }
 
-/// Lets each client finish its round, and fails if one got a wrong reply.
-@Override
-public void close() throws IOException {
-isOver = true;
-threads.close();
-for (Wire wire : secondConnections) { wire.close(); }
-for (Client client : clients) {
-if (client.running().state() == Future.State.FAILED) {
-throw new AssertionError("a client failed", client.running().exceptionNow());
-}
-}
-}
+  /// Lets each client finish its round, and fails if one got a wrong reply.
+  @Override
+  public void close() throws IOException {
+    isOver = true;
+    threads.close();
+    for (Wire wire : secondConnections) {
+      wire.close();
+    }
+    for (Client client : clients) {
+      if (client.running().state() == Future.State.FAILED) {
+        throw new AssertionError("a client failed", client.running().exceptionNow());
+      }
+    }
+  }
 
   private static void count(Wire wire, long number, String key, int depth) throws IOException {
     for (int i = 0; i < depth; i++) {
@@ -130,36 +134,32 @@ throw new AssertionError("a client failed", client.running().exceptionNow());
   }
 
   /// A worker blocks on the lists, and a second connection pushes to the last.
-  private void startQueue(String... lists)
-      throws IOException {
+  private void startQueue(String... lists) throws IOException {
     List<String> pop =
         Stream.of(List.of("BLPOP"), List.of(lists), List.of("0")).flatMap(List::stream).toList();
     String list = lists[lists.length - 1];
     Wire producer = nodes.connect(1);
     secondConnections.add(producer);
-    start(
-        (worker, number) -> {
-          worker.send(pop);
-          worker.flush();
-          assertThat(producer.call("RPUSH", list, "job" + number).text()).isEqualTo("1");
-          assertThat(worker.read().text()).isEqualTo("[\"" + list + "\", \"job" + number + "\"]");
-        });
+    start((worker, number) -> {
+      worker.send(pop);
+      worker.flush();
+      assertThat(producer.call("RPUSH", list, "job" + number).text()).isEqualTo("1");
+      assertThat(worker.read().text()).isEqualTo("[\"" + list + "\", \"job" + number + "\"]");
+    });
   }
 
   /// As with Celery, a transaction stores and announces a result, and a subscriber waits for it.
-  private void startResults(String key)
-      throws IOException {
+  private void startResults(String key) throws IOException {
     Wire subscriber = nodes.connect(1);
     secondConnections.add(subscriber);
     assertThat(subscriber.call("SUBSCRIBE", key).text()).contains("subscribe");
-    start(
-        (worker, number) -> {
-          assertThat(worker.call("MULTI").text()).isEqualTo("OK");
-          assertThat(worker.call("INCR", key).text()).isEqualTo("QUEUED");
-          assertThat(worker.call("PUBLISH", key, "done" + number).text()).isEqualTo("QUEUED");
-          assertThat(worker.call("EXEC").text()).isEqualTo("[:" + number + ", :1]");
-          assertThat(subscriber.read().text()).endsWith("\"done" + number + "\"]");
-        });
+    start((worker, number) -> {
+      assertThat(worker.call("MULTI").text()).isEqualTo("OK");
+      assertThat(worker.call("INCR", key).text()).isEqualTo("QUEUED");
+      assertThat(worker.call("PUBLISH", key, "done" + number).text()).isEqualTo("QUEUED");
+      assertThat(worker.call("EXEC").text()).isEqualTo("[:" + number + ", :1]");
+      assertThat(subscriber.read().text()).endsWith("\"done" + number + "\"]");
+    });
   }
 
   private void start(Round round) {
@@ -182,7 +182,7 @@ throw new AssertionError("a client failed", client.running().exceptionNow());
   }
 
   /// Returns when every client has completed further rounds, or has failed.
-void awaitProgress() {
+  void awaitProgress() {
     long[] targets =
         clients.stream().mapToLong(each -> each.rounds().get() + each.progress()).toArray();
     for (int i = 0; i < targets.length; i++) {

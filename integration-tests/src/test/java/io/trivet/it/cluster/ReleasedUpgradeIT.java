@@ -112,47 +112,53 @@ final class ReleasedUpgradeIT {
     }
   }
 
-@Test
-void writesThatThisBuildForwardsSurviveFailoversBetweenVersions() throws IOException {
-killPrimariesOfBothVersions(Set.of(1, 2));
-}
+  @Test
+  void writesThatThisBuildForwardsSurviveFailoversBetweenVersions() throws IOException {
+    killPrimariesOfBothVersions(Set.of(1, 2));
+  }
 
-@Test
-void writesThatTheReleaseForwardsSurviveFailoversBetweenVersions() throws IOException {
-killPrimariesOfBothVersions(Set.of(2));
-}
+  @Test
+  void writesThatTheReleaseForwardsSurviveFailoversBetweenVersions() throws IOException {
+    killPrimariesOfBothVersions(Set.of(2));
+  }
 
-/// Shard 2 fails over from this build on node 2 to the release on node 3, and back. The setup is that of [WritesInFlightTest].
-private void killPrimariesOfBothVersions(Set<Integer> upgraded) throws IOException {
-useRelease("b8b2bd16");
-cluster.serverDefaults().options("--metrics-port=0", "--group-promise-ms=1500", "--io-threads=1").password(PASSWORD).command(node -> command(upgraded.contains(node))).create();
-cluster.failOver(1);
-try (BusyClients clients = new BusyClients(cluster)) {
-clients.startWriters();
-clients.awaitProgress();
-expectPrimaryOfShard2(2);
-cluster.kill(2);
-clients.awaitProgress();
+  /// Shard 2 fails over from this build on node 2 to the release on node 3, and back. The setup is
+  /// that of [WritesInFlightTest].
+  private void killPrimariesOfBothVersions(Set<Integer> upgraded) throws IOException {
+    useRelease("b8b2bd16");
+    cluster
+        .serverDefaults()
+        .options("--metrics-port=0", "--group-promise-ms=1500", "--io-threads=1")
+        .password(PASSWORD)
+        .command(node -> command(upgraded.contains(node)))
+        .create();
+    cluster.failOver(1);
+    try (BusyClients clients = new BusyClients(cluster)) {
+      clients.startWriters();
+      clients.awaitProgress();
+      expectPrimaryOfShard2(2);
+      cluster.kill(2);
+      clients.awaitProgress();
 
-cluster.start(2);
-expectPrimaryOfShard2(3);
-cluster.kill(3);
-clients.awaitProgress();
-}
-}
+      cluster.start(2);
+      expectPrimaryOfShard2(3);
+      cluster.kill(3);
+      clients.awaitProgress();
+    }
+  }
 
-private void expectPrimaryOfShard2(int node) {
-assertThat(cluster.status(1)).containsPattern("5461-10922 +\\d+ +n" + node);
-}
+  private void expectPrimaryOfShard2(int node) {
+    assertThat(cluster.status(1)).containsPattern("5461-10922 +\\d+ +n" + node);
+  }
 
   private void useRelease(String release) {
     released = System.getProperty("trivet.released." + release, "");
     assertThat(released).as("-Dtrivet.released.%s, that release's launcher", release).isNotEmpty();
     assertThat(Path.of(released)).isExecutable();
-}
+  }
 
-private void create(String release) throws IOException {
-useRelease(release);
+  private void create(String release) throws IOException {
+    useRelease(release);
     Files.writeString(passwordFile(), PASSWORD);
     NODES.forEach(node -> start(node, false));
     NODES.forEach(node -> until(node, jedis -> jedis.ping().equals("PONG")));
@@ -283,14 +289,16 @@ useRelease(release);
   }
 
   private void start(int node, boolean isNewer, String... directives) {
-cluster.command(_ -> command(isNewer));
-cluster.launch(node, directives);
-}
+    cluster.command(_ -> command(isNewer));
+    cluster.launch(node, directives);
+  }
 
-private List<String> command(boolean isNewer) {
-String jvm = "KV_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Xmx" + ProcessCluster.HEAP_MB + "m";
-return isNewer ? NodeProcess.command(ProcessCluster.HEAP_MB) : List.of("env", jvm, released, "server");
-}
+  private List<String> command(boolean isNewer) {
+    String jvm = "KV_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Xmx" + ProcessCluster.HEAP_MB + "m";
+    return isNewer
+        ? NodeProcess.command(ProcessCluster.HEAP_MB)
+        : List.of("env", jvm, released, "server");
+  }
 
   private ClusterClient client() {
     Set<HostAndPort> nodes =

@@ -13,24 +13,26 @@ import org.junit.jupiter.api.io.TempDir;
 /// one event loop, no frame can leave between a write and its receipt.
 @Tag("servers")
 final class WritesInFlightTest {
-@TempDir Path folder;
+  @TempDir Path folder;
 
-@Test
-void everyWriteGetsItsOwnReply() throws IOException {
-try (ProcessCluster nodes = new ProcessCluster(folder).options("--io-threads=1");
-BusyClients clients = new BusyClients(nodes)) {
-nodes.create();
-nodes.failOver(1);
-clients.startWriters();
-clients.startMixedPipelines();
-        clients.awaitProgress();
-        nodes.kill(2);
-        clients.awaitProgress();
-        nodes.start(2);
-        nodes.awaitWhole();
-        nodes.pause(3);
-        clients.awaitProgress();
-        nodes.resume(3);
-        nodes.awaitWhole();
-        clients.awaitProgress();
-}}}
+  @Test
+  void everyWriteGetsItsOwnReply() throws IOException {
+    try (ProcessCluster nodes = new ProcessCluster(folder).options("--io-threads=1");
+        BusyClients clients = new BusyClients(nodes)) {
+      nodes.create();
+      nodes.failOver(1);
+      clients.startWriters();
+      clients.startMixedPipelines();
+      clients.awaitProgress();
+      nodes.kill(2);
+      clients.awaitProgress();
+      nodes.start(2);
+      nodes.awaitWhole();
+      nodes.pause(3);
+      clients.awaitProgress();
+      nodes.resume(3);
+      nodes.awaitWhole();
+      clients.awaitProgress();
+    }
+  }
+}

@@ -73,7 +73,12 @@ record MemberDirectory(
       return DurabilityOptions.isVolatile(config)
           ? VolatileStorage.open(
               path(), volatileClones, options, clock, new SplittableRandom(), listener)
-          : Storage.open(path(), options, clock, new SplittableRandom(), listener);
+          : Storage.open(
+              path(),
+              options.withRocks(options.rocks().withThreads(threads)),
+              clock,
+              new SplittableRandom(),
+              listener);
     } catch (DirectoryLockedException e) {
       throw new IOException("dir: " + e.getMessage(), e);
     }

@@ -39,8 +39,8 @@ public interface CheckpointStore extends AutoCloseable {
   /// may become durable at once, in part.
   void dropRange(byte[] from, byte[] to) throws StoreException;
 
-  /// Makes everything written durable, and frees the space of dropped ranges in the background,
-  /// even if nothing more is written.
+  /// Makes everything written durable, and frees the space of deleted rows in the background, even
+  /// if nothing more is written.
   default void reclaim() throws StoreException {
     flush();
   }

@@ -13,6 +13,7 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.RocksObject;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.WriteBufferManager;
 
 /// The native objects that configure a RocksDB: memory is bounded by one cache, which also accounts
@@ -24,7 +25,7 @@ final class RocksSettings implements AutoCloseable {
   private static final int BLOOM_BITS = 10;
 
   /// A cold key costs the reading of a block; twice the size would spare a twentieth of the disk.
-  private static final long BLOCK_BYTES = 4 << 10;
+  static final long BLOCK_BYTES = 4 << 10;
 
   /// Only one index entry of so many has a whole key. RocksDB's default of 1 repeats the name of a
   /// collection for each of its pages.
@@ -63,6 +64,12 @@ final class RocksSettings implements AutoCloseable {
   private final WriteBufferManager writeBuffers;
   private final BloomFilter filter;
   private final CompactionPace pace = new CompactionPace(2 * LEVEL_0_FILES);
+
+  /// A compaction puts each kind of row into files of its own, so that [TombstoneCompaction] can
+  /// free the pages of collections without rewriting all entries.
+  private final SstPartitionerFixedPrefixFactory partitioner =
+      new SstPartitionerFixedPrefixFactory(1);
+
   private final Options options;
 
   RocksSettings(RocksOptions wanted, boolean isNew) {
@@ -99,7 +106,7 @@ final class RocksSettings implements AutoCloseable {
 
   @Override
   public void close() {
-    for (RocksObject each : List.of(options, filter, writeBuffers)) {
+    for (RocksObject each : List.of(options, partitioner, filter, writeBuffers)) {
       each.close();
     }
     pace.close();
@@ -148,6 +155,7 @@ final class RocksSettings implements AutoCloseable {
         .setLevel0SlowdownWritesTrigger(5 * LEVEL_0_FILES)
         .setLevel0StopWritesTrigger(9 * LEVEL_0_FILES)
         .setTargetFileSizeBase(FILE_BYTES)
+        .setSstPartitionerFactory(partitioner)
         .setMaxBytesForLevelBase(Math.max(BASE_LEVEL_BYTES, 4 * wanted.writeBufferBytes()))
         .setRateLimiter(pace.limiter())
         .setBytesPerSync(SYNC_STEP_BYTES)

@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ final class RocksStore implements CheckpointStore {
   private final Path directory;
   private final RocksSettings settings;
   private final RocksDB database;
+  private final TombstoneCompaction tombstones;
   private final ReadOptions reads = new ReadOptions();
   private final WriteOptions writes = new WriteOptions().setDisableWAL(true);
   private final FlushOptions flushes =
@@ -54,10 +56,13 @@ final class RocksStore implements CheckpointStore {
   private boolean isClosed;
   private boolean isReclaiming; // the writer's
 
-  private RocksStore(Path directory, RocksSettings settings, RocksDB database) {
+  private RocksStore(
+      Path directory, RocksSettings settings, RocksDB database, ThreadFactory threads) {
     this.directory = directory;
     this.settings = settings;
     this.database = database;
+    this.tombstones =
+        new TombstoneCompaction(database, directory.toFile()::getUsableSpace, threads);
   }
 
   /// Opens a store, or makes an empty one, which must not be there yet.
@@ -71,7 +76,7 @@ final class RocksStore implements CheckpointStore {
       database = openWithAllFiles(directory, settings, options.openFiles());
       database =
           database != null ? database : RocksDB.open(settings.options(), directory.toString());
-      return new RocksStore(directory, settings, database);
+      return new RocksStore(directory, settings, database, options.threads());
     } catch (RocksDBException e) {
       throw failure(directory, "open", e);
     } finally {
@@ -228,7 +233,7 @@ final class RocksStore implements CheckpointStore {
   /// {@inheritDoc}
   ///
   /// The deletion of a range waits in level 0 until that has enough files. Until the next flush,
-  /// one is enough. A manual compaction would block checkpoints for as long as it runs.
+  /// one is enough. [TombstoneCompaction] continues from there.
   @Override
   public void reclaim() throws StoreException {
     flush();
@@ -236,6 +241,7 @@ final class RocksStore implements CheckpointStore {
     try {
       compactLevel0At(1);
       isReclaiming = true;
+      tombstones.request();
     } catch (RocksDBException e) {
       throw failure(directory, "start of compaction", e);
     } finally {
@@ -253,6 +259,7 @@ final class RocksStore implements CheckpointStore {
     enter();
     try {
       database.enableAutoCompaction(List.of(database.getDefaultColumnFamily()));
+      tombstones.enable(true);
       adjustPace();
     } catch (RocksDBException e) {
       throw failure(directory, "start of compaction", e);
@@ -263,6 +270,7 @@ final class RocksStore implements CheckpointStore {
 
   @Override
   public void stopCompacting() throws StoreException {
+    tombstones.enable(false);
     enter();
     try {
       database.setOptions(
@@ -392,6 +400,7 @@ final class RocksStore implements CheckpointStore {
     } finally {
       use.writeLock().unlock();
     }
+    tombstones.close();
     try {
       database.closeE();
     } catch (RocksDBException e) {
