@@ -231,14 +231,33 @@ final class ChunkingTest {
       backlog.add(8 << 20);
       long startedMs = cluster.clock.wallMs();
 
-      ThreeShards.Started rename = cluster.start(2, "RENAME {a}list {b}new");
+      ThreeShards.Started rename = cluster.start(2, "RENAME {a}bits {b}new");
       while (rename.answer == null) {
         cluster.settle();
         cluster.clock.advanceMs(10);
       }
 
       assertThat(rename.text()).isEqualTo("+OK");
-      assertThat(cluster.clock.wallMs() - startedMs).isGreaterThan(20_000);
+      assertThat(cluster.clock.wallMs() - startedMs).as("for three chunks").isBetween(3000L, 4000L);
+    }
+  }
+
+  @Test
+  void aMergeMayEndInTheMiddleOfARound() {
+    try (ThreeShards cluster = cluster()) {
+      cluster.useChunks(4 << 20);
+      cluster.local("SADD {a}set" + repeat(0, 56, " %010000d"));
+      cluster.local("SADD {b}set" + repeat(0, 56, " %010000d"));
+      cluster.local("SADD {c}set" + repeat(26, 82, " %010000d"));
+
+      assertThat(cluster.run(2, "SINTERSTORE {c}out {a}set {b}set {c}set").text()).isEqualTo(":30");
+      assertThat(cluster.ownerOf("{c}").node.keyspace().transfers().hasPending())
+          .as("the result was staged")
+          .isTrue();
+      assertThat(cluster.local("SCARD {c}out")).isEqualTo(":30");
+      assertThat(cluster.run(2, "SINTERCARD 3 {a}set {b}set {c}set").text()).isEqualTo(":30");
+      assertThat(cluster.run(2, "SINTERCARD 3 {a}set {b}set {c}set LIMIT 3").text())
+          .isEqualTo(":3");
     }
   }
 
