@@ -21,6 +21,7 @@ import io.trivet.storage.table.Space;
 import io.trivet.storage.table.StringChunks;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.RowLocation;
 import java.util.ArrayList;
@@ -581,7 +582,10 @@ public final class CheckpointSource {
       PagedForm form = collection.paged();
       if (form != null) {
         long heapBytes = collection.heapBytes();
-        form.prepareRows(mayWritePages, table.nextRound());
+        // Element rows have no place for a watermark, which proves peer version 4.
+        boolean hasWatermark =
+            collection instanceof HashValue hash && hash.watermarkMs() != HashValue.NEVER;
+        form.prepareRows(mayWritePages || hasWatermark, table.nextRound());
         keyspace.addHeapBytes(collection.heapBytes() - heapBytes);
       }
       return collection;

@@ -261,6 +261,35 @@ class FieldExpiryTest {
     }
   }
 
+  /// As in a recovery, which assumes older peers until its store has pages.
+  @Test
+  void aCheckpointKeepsAWatermarkBeforeThePeerVersionIsKnown() throws IOException {
+    SimCheckpoint node = new SimCheckpoint();
+    keyspace(node).allowsFormat4(true);
+    keyspace(node).room((_, _) -> true);
+    long beforeMs = node.clock.wallMs();
+    node.change(
+        "h",
+        txn -> {
+          HashEditor hash = txn.edit(CollectionType.HASH, KEY);
+          hash.put(KEY, KEY);
+          for (int i = 0; i < 2_000; i++) {
+            hash.put(field(i), KEY);
+            hash.expireAt(field(i), beforeMs + SOON_MS);
+          }
+        });
+    Consumer<OwnedTxn> seesOneField =
+        txn -> assertThat(txn.view(CollectionType.HASH, KEY).size()).isOne();
+    run(node, beforeMs + SOON_MS, seesOneField);
+    keyspace(node).hasOlderPeers(true);
+    node.commit();
+    node.checkpoint();
+
+    try (SimCheckpoint next = node.restart(0)) {
+      next.attempt(KEY, KEY, seesOneField::accept, true);
+    }
+  }
+
   /// A long script reads the hash itself, after its first look at the key.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
