@@ -77,6 +77,7 @@ final class Applying {
   void start() {
     if (worker == null && !isStopped) {
       StandbyApplier present = storage.applier();
+      present.beforeMemoryWait(onApplied);
       applier = present;
       worker = workers.start(new Steps(present));
     }

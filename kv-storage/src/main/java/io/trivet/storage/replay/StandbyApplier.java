@@ -62,6 +62,7 @@ public final class StandbyApplier {
   private @Nullable ParallelApplier parallel;
   private LogReader reader;
   private @Nullable LogReplay replay;
+  private Runnable beforeMemoryWait = () -> {};
   private boolean hasGathered;
   private boolean isBroken;
   private long unseenBytes; // applied since the last look at memory
@@ -100,6 +101,12 @@ public final class StandbyApplier {
     }
   }
 
+  /// Sets what a step runs before it may wait for memory; not during a step. It must advance the
+  /// commit position to what is applied, or no checkpoint could free that memory.
+  public void beforeMemoryWait(Runnable action) {
+    beforeMemoryWait = action;
+  }
+
   /// Applies some frames, if there are any. May wait for the disk, and for room in memory.
   ///
   /// @return true if there is more at once
@@ -118,7 +125,7 @@ public final class StandbyApplier {
     }
     if (unseenBytes >= options.stepBytes()) {
       unseenBytes = 0;
-      loads.awaitRoom();
+      awaitRoom();
     }
     isBroken = false;
     return bytes > 0 && position < log.publishedSequence();
@@ -192,7 +199,7 @@ public final class StandbyApplier {
       at += FrameDescriptor.length(frame);
       position += FrameDescriptor.length(frame);
       if (mayHaveExpanded) {
-        awaitRoomInBatch();
+        awaitRoom();
       }
     }
     LogReplay image = replay;
@@ -201,9 +208,10 @@ public final class StandbyApplier {
     }
   }
 
-  private void awaitRoomInBatch() throws IOException {
+  private void awaitRoom() throws IOException {
     if (!keyspace.hasRoom(0, true)) {
       publish(); // or no checkpoint could store what this batch has added
+      beforeMemoryWait.run();
     }
     loads.awaitRoom();
   }
@@ -236,6 +244,7 @@ public final class StandbyApplier {
       return applier.apply(sequence, wallTimeMs, payload, payloadBytes);
     } catch (ColdMissException e) {
       publish();
+      beforeMemoryWait.run();
       prefetch(e.keys(), frame, bytes);
       applyCold(sequence, wallTimeMs, payload, payloadBytes);
       return true;

@@ -369,7 +369,7 @@ public final class Evictor implements ReadRoom {
   @Override
   public void goOn() throws StoreException {
     loadSteps.increment();
-    if (!hasRoom(0, true, READ_SLACK_SHIFT, 0) && !awaitRoomToRead(false)) {
+    if (isMachineFull() && !awaitRoomToRead(false)) {
       throw new StoreException("keys do not fit into memory together", new MemoryFullException(0));
     }
   }
@@ -377,6 +377,16 @@ public final class Evictor implements ReadRoom {
   /// Whether memory is no fuller than reads may make it.
   boolean hasRoomToRead() {
     return hasRoom(0, true, READ_SLACK_SHIFT, maxBytes);
+  }
+
+  /// Whether memory is too full for reads even without `maxmemory`.
+  boolean isMachineFull() {
+    return !hasRoom(0, true, READ_SLACK_SHIFT, 0);
+  }
+
+  /// An eighth of the lower of the machine's two limits.
+  long machineSlackBytes() {
+    return Math.min(memory.collectionBytes(), memory.limitBytes(0, 0)) >> SLACK_SHIFT;
   }
 
   /// Waits until [#hasRoomToRead]; false if nothing can go any more.
@@ -502,17 +512,24 @@ public final class Evictor implements ReadRoom {
       evictingUntilMs = nowMs + PATIENCE_MS;
     }
     MemoryWaits.Wait blocked = waits.blocked();
-    if (blocked != null && !awaitsCopy(blocked) && (blocked.isRead() || nowMs < evictingUntilMs)) {
+    if (blocked != null
+        && !awaitsCheckpoint(blocked)
+        && (blocked.isRead() || nowMs < evictingUntilMs)) {
       waits.addBlockedTime(blocked, Math.max(0, nowMs - lastStepMs));
     }
     lastStepMs = nowMs;
+  }
+
+  /// Whether a wait has no deadline for now. A standby's still ends: it changes nothing meanwhile,
+  /// so checkpoints run out of work.
+  private boolean awaitsCheckpoint(MemoryWaits.Wait wait) {
+    return isCheckpointing && (awaitsCopy(wait) || (wait.isReplay() && isMachineFull()));
   }
 
   /// Nothing becomes clean while a checkpoint copies a renamed collection, which can take minutes
   /// (ADR 0077). A standby that stopped waiting would apply frames until it ran out of memory.
   private boolean awaitsCopy(MemoryWaits.Wait wait) {
     return (wait.isReplay() || !wait.isRead())
-        && isCheckpointing
         && (keyspace.transfers().hasPending() || keyspace.transfers().isBatchOpen());
   }
 
@@ -611,7 +628,8 @@ public final class Evictor implements ReadRoom {
     return wait.isRead() ? READ_SLACK_SHIFT : SLACK_SHIFT;
   }
 
-  private long presentBytes() {
+  /// Memory of keys and values, with the strings that are being read.
+  long presentBytes() {
     return usedBytes.getAsLong() + readStringBytes.sum();
   }
 

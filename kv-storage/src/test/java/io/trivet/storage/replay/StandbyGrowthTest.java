@@ -42,6 +42,8 @@ final class StandbyGrowthTest {
             new StandbyApplier.Options(STEP_BYTES, new Partitions(threads, Runnable::run), 2),
             () -> {});
     appendPaddedStrings(standby);
+    standby.keyspace().room((_, _) -> false);
+    applier.beforeMemoryWait(() -> meter.reportedBytes = standby.keyspace().nativeBytes());
 
     while (applier.step()) {}
     meter.take(0, true);
@@ -77,6 +79,7 @@ final class StandbyGrowthTest {
     private final Keyspace keyspace;
     private long checkedBytes;
     private long maxGrowthBytes;
+    private long reportedBytes;
 
     GrowthMeter(Keyspace keyspace) {
       this.keyspace = keyspace;
@@ -85,6 +88,7 @@ final class StandbyGrowthTest {
 
     @Override
     public void take(long bytes, boolean isCollection) {
+      assertThat(reportedBytes).as("progress is reported first").isEqualTo(keyspace.nativeBytes());
       maxGrowthBytes = Math.max(maxGrowthBytes, keyspace.nativeBytes() - checkedBytes);
       checkedBytes = keyspace.nativeBytes();
     }

@@ -7,6 +7,7 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.PendingTransfers;
 import io.trivet.storage.keyspace.PinnedRows;
 import io.trivet.storage.memory.MemoryBudget;
+import io.trivet.storage.memory.ProcessMemory;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -18,18 +19,20 @@ import org.junit.jupiter.api.Test;
 /// How long a standby's applier waits for memory before it exceeds the limit.
 final class StandbyRoomTest {
   private static final long MAX_BYTES = 1 << 20;
+  private static final long BEYOND_MACHINE_BYTES = 16 << 20;
   private static final long STEP_MS = 1_000;
 
   private final SimCheckpoint node = new SimCheckpoint();
   private final Keyspace keyspace = node.recovery.keyspace();
   private final PendingTransfers transfers = keyspace.transfers();
   private boolean isCheckpointing = true;
+  private long usedBytes = 2 * MAX_BYTES;
   private final Evictor evictor =
       new Evictor(
           keyspace,
-          () -> 2 * MAX_BYTES,
+          () -> usedBytes,
           MAX_BYTES,
-          MemoryBudget.unlimited().share(),
+          MemoryBudget.of(0, 0, 0, ProcessMemory.OWN).share(),
           this::stepWhileAwaited,
           () -> isCheckpointing);
   private final StandbyRoom room = new StandbyRoom(evictor);
@@ -92,6 +95,36 @@ final class StandbyRoomTest {
     assertThat(evictor.awaitRoomToRead(false)).isFalse();
 
     assertThat(waitedMs).isBetween(10_000L, 12_000L);
+  }
+
+  @Test
+  void outwaitsASlowCheckpointIfTheMachineIsFull() {
+    usedBytes = BEYOND_MACHINE_BYTES;
+    beforeStep = ms -> usedBytes = ms < 60_000 ? usedBytes : 0;
+
+    room.goOn();
+
+    assertThat(waitedMs).isEqualTo(60_000 + STEP_MS);
+  }
+
+  @Test
+  void afterAFailedWaitItWaitsAgainOnlyForGrowthBeyondTheMachine() {
+    isCheckpointing = false;
+
+    assertThat(waitsAt(2 * MAX_BYTES)).isTrue();
+    assertThat(waitsAt(6 * MAX_BYTES)).isFalse();
+    assertThat(waitsAt(BEYOND_MACHINE_BYTES)).isTrue();
+    assertThat(waitsAt(BEYOND_MACHINE_BYTES + 1_000)).isFalse();
+    assertThat(waitsAt(2 * BEYOND_MACHINE_BYTES)).isTrue();
+    assertThat(waitsAt(2 * MAX_BYTES)).isFalse();
+    assertThat(waitsAt(BEYOND_MACHINE_BYTES)).isTrue();
+  }
+
+  private boolean waitsAt(long bytes) {
+    long beforeMs = waitedMs;
+    usedBytes = bytes;
+    room.goOn();
+    return waitedMs > beforeMs;
   }
 
   private void rename() {
