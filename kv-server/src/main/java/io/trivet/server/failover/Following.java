@@ -171,7 +171,10 @@ final class Following implements StandbyCopy, LinkListener {
   /// makes nothing new: this copy may still look for its place in the log, or wait for an image.
   long ageMs() {
     boolean isState = isWhole() && files.difference() == null && !storage.isLogAnew();
-    return isState ? lag.ageMs(clockNs.getAsLong()) : ServingState.Standby.NO_STATE;
+    // A checkpoint forgets the versions of deletions, so replies could not wait for them (I21).
+    boolean isCommitted =
+        watermark.committedSequence() >= storage.startReport().provisionalSequence();
+    return isState && isCommitted ? lag.ageMs(clockNs.getAsLong()) : ServingState.Standby.NO_STATE;
   }
 
   /// Applies all that is in the log, and no more from now on; waits for it. Detached.

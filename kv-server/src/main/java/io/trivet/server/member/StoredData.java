@@ -94,7 +94,8 @@ final class StoredData implements NodeData {
     WorkerPool workers =
         node.runtime()
             .workers(ThreadCounts.ofMachine(share.copies()).workers(), opened::transaction);
-    CommitWatermark watermark = new CommitWatermark(opened.startReport().redoSequence(), permit);
+    CommitWatermark watermark =
+        new CommitWatermark(opened.startReport().committedSequence(), permit);
     return new StoredData(node, disks, share, opened, watermark, listener, workers);
   }
 

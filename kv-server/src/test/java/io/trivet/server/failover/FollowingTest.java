@@ -15,7 +15,9 @@ import io.trivet.server.config.GroupSettings.Bootstrap;
 import io.trivet.server.replication.ImageFeed;
 import io.trivet.server.replication.ImageTarget;
 import io.trivet.server.replication.StandbyCopy;
+import io.trivet.server.view.ServingState;
 import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.log.LogReader;
 import io.trivet.storage.member.ImageOutcome;
 import io.trivet.storage.member.Storage;
@@ -23,6 +25,8 @@ import io.trivet.storage.member.StorageListener;
 import io.trivet.storage.member.StorageOptions;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.time.SettableClock;
+import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -144,6 +148,47 @@ final class FollowingTest {
     }
   }
 
+  /// I21, also after a second restart, which finds the frames below the redo sequence.
+  @Test
+  void framesThatARecoveryHasCheckpointedAreNotReadBeforeTheyCommit(@TempDir Path folder)
+      throws IOException {
+    long end = writeUncommittedBitmaps(folder);
+    open(folder, StorageOptions.defaults().withMaxMemoryBytes(1 << 20)).close();
+
+    try (Storage storage = open(folder)) {
+      MemberData data = data(storage);
+      Following following = following(data);
+      assertThat(storage.startReport().redoSequence()).isPositive();
+      assertThat(storage.startReport().committedSequence()).isZero();
+      assertThat(following.ageMs()).isEqualTo(ServingState.Standby.NO_STATE);
+
+      data.watermark().advance(end);
+      assertThat(following.ageMs()).isNotEqualTo(ServingState.Standby.NO_STATE);
+      storage.start(() -> end, () -> false, Thread.ofPlatform().daemon().factory());
+      storage.checkpointNow(60_000);
+    }
+    try (Storage storage = open(folder)) {
+      assertThat(storage.startReport().committedSequence()).isEqualTo(end);
+      assertThat(following(storage).ageMs()).isNotEqualTo(ServingState.Standby.NO_STATE);
+    }
+  }
+
+  private long writeUncommittedBitmaps(Path folder) throws IOException {
+    try (Storage storage = open(folder);
+        OwnedTxn txn = storage.transaction()) {
+      storage.beginEpoch(storage.nextEpoch());
+      for (int i = 0; i < 3; i++) {
+        Bytes key = Bytes.utf8("bitmap:" + i);
+        txn.begin(0, 1);
+        txn.lock(Slot.of(key.array()));
+        txn.putRange(key, 5 << 20, key);
+        txn.commit();
+        txn.unlock();
+      }
+      return storage.log().flush();
+    }
+  }
+
   private static Lineage withNextEpoch(long startSequence, long endSequence) {
     return new Lineage(
         List.of(new EpochStart(1, 0), new EpochStart(2, startSequence)), endSequence);
@@ -165,7 +210,10 @@ final class FollowingTest {
   }
 
   private Storage open(Path folder) throws IOException {
-    StorageOptions options = StorageOptions.defaults();
+    return open(folder, StorageOptions.defaults());
+  }
+
+  private Storage open(Path folder, StorageOptions options) throws IOException {
     return Storage.open(folder, options, new SettableClock(), random, new StorageListener() {});
   }
 
@@ -177,7 +225,7 @@ final class FollowingTest {
     RoleGate gate = new RoleGate(() -> 0, () -> false);
     return new MemberData(
         storage,
-        new CommitWatermark(0, gate),
+        new CommitWatermark(storage.startReport().committedSequence(), gate),
         gate,
         new StoredImages(storage),
         () -> MemberData.NO_ARCHIVE,
@@ -186,6 +234,10 @@ final class FollowingTest {
   }
 
   private Following following(Storage storage) throws IOException {
+    return following(data(storage));
+  }
+
+  private Following following(MemberData data) throws IOException {
     GroupMember self =
         new GroupMember(
             new NodeId("n1"),
@@ -195,8 +247,7 @@ final class FollowingTest {
     var settings =
         new GroupSettings(
             "main", self, List.of(self), CommitPolicy.DEFAULT, 250, 500, 300, Bootstrap.GROUP, 0);
-    MemberData data = data(storage);
-    MemberFiles files = files(storage, new SimDisk(random));
+    MemberFiles files = files(data.storage(), new SimDisk(random));
     return new Following(
         data,
         files,

@@ -6,6 +6,7 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.replay.RecoveryCheckpoints;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
+import io.trivet.storage.store.ProvisionalSequence;
 import io.trivet.storage.store.StoreFullException;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
@@ -26,9 +27,11 @@ public record RecoveryCheckpointer(CheckpointOptions options, Clock clock)
       GroupLog log,
       long sequence)
       throws IOException {
+    Logging logging = new Logging();
+    ProvisionalSequence.write(new PatientStore(store, logging::lacksSpace), sequence);
     LogProgress replayed = new LogProgress(log, () -> sequence);
     Checkpointer checkpointer =
-        new Checkpointer(keyspace, store, replayed, last, options, clock, new Logging());
+        new Checkpointer(keyspace, store, replayed, last, options, clock, logging);
     checkpointer.hurry();
     try {
       while (checkpointer.step() == Checkpointer.Step.WORKED) {}

@@ -11,6 +11,7 @@ import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.HighestVersion;
+import io.trivet.storage.store.ProvisionalSequence;
 import io.trivet.storage.store.SlotCount;
 import io.trivet.storage.store.SpilledBatch;
 import io.trivet.storage.store.StoreBatch;
@@ -102,6 +103,7 @@ public record Recovery(
           new StartReport(
               isFresh,
               redoSequence,
+              Math.min(ProvisionalSequence.read(store), storedSequence),
               keys(keyspace),
               replayedBytes,
               loads.loadedKeys(),

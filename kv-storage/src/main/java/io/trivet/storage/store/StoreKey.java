@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///  expiry   't' | expires at, ms u64 | space u32 | slot u16 | key
 ///  count    'c' | space u32 | slot u16
 ///  manifest 'm'
+///  recovery 'u', see [ProvisionalSequence]
 ///  highest  'v', see [HighestVersion]
 ///  spilled  'w', and more: see [SpilledBatch]
 /// ```
@@ -34,6 +35,7 @@ public final class StoreKey {
   public static final byte EXPIRY = 't';
   public static final byte COUNT = 'c';
   public static final byte MANIFEST = 'm';
+  public static final byte PROVISIONAL = 'u';
   public static final byte HIGHEST = 'v';
   public static final byte SPILLED = 'w';
 
