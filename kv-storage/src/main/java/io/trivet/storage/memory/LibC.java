@@ -41,6 +41,7 @@ final class LibC {
   private static final MethodHandle MUNMAP;
   private static final MethodHandle MADVISE;
   private static final @Nullable MethodHandle TRIM; // glibc has it, others have no need
+  private static final @Nullable MethodHandle MALLOPT;
 
   static {
     Linker linker = Linker.nativeLinker();
@@ -69,10 +70,11 @@ final class LibC {
         libc.find("malloc_trim")
             .map(trim -> linker.downcallHandle(trim, FunctionDescriptor.of(JAVA_INT, JAVA_LONG)))
             .orElse(null);
-    libc.find("mallopt")
+    MALLOPT = libc.find("mallopt")
         .map(mallopt ->
             linker.downcallHandle(mallopt, FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT)))
-        .ifPresent(LibC::tune);
+        .orElse(null);
+ tune();
     if (ADDRESS.byteSize() != Long.BYTES) {
       throw new ExceptionInInitializerError("Trivet needs a 64-bit platform");
     }
@@ -82,11 +84,24 @@ final class LibC {
 
   /// Has large blocks come from the system and go back to it one by one, of RocksDB as well. Left
   /// to itself glibc keeps them once the first was freed, for each thread that had one.
-  private static void tune(MethodHandle mallopt) {
+  private static void tune() {
+    setOption(M_MMAP_THRESHOLD, LARGE_BLOCK_BYTES);
+    setOption(M_MMAP_MAX, MOST_LARGE_BLOCKS);
+    limitArenaSlack(KEPT_BYTES);
+  }
+
+  /// Limits the free space at the end of each arena, from its next large `free` on. glibc has eight
+  /// arenas per processor, and [#trim] shortens only the first.
+  static void limitArenaSlack(long bytes) {
+    setOption(M_TRIM_THRESHOLD, (int) Math.min(bytes, KEPT_BYTES));
+  }
+
+  private static void setOption(int option, int value) {
+    if (MALLOPT == null) {
+      return;
+    }
     try {
-      int _ = (int) mallopt.invokeExact(M_MMAP_THRESHOLD, LARGE_BLOCK_BYTES);
-      int _ = (int) mallopt.invokeExact(M_MMAP_MAX, MOST_LARGE_BLOCKS);
-      int _ = (int) mallopt.invokeExact(M_TRIM_THRESHOLD, KEPT_BYTES);
+      int _ = (int) MALLOPT.invokeExact(option, value);
     } catch (Throwable e) {
       throw new AssertionError("mallopt downcall", e);
     }

@@ -50,6 +50,10 @@ public final class MemoryBudget {
   /// free. Asking it is most of what the storage does at rest.
   private static final int LOOKS_AT_REST = 16;
 
+  /// The part of the machine that each arena may keep once the process has filled two thirds of it.
+  /// Until then arenas keep more, which saves page faults.
+  private static final int ARENA_SLACK_SHARE = 1024;
+
   private final long machineBytes;
   private final long collectionBytes;
   private final ProcessMemory process;
@@ -60,6 +64,7 @@ public final class MemoryBudget {
   private volatile boolean isTight;
   private long knownBytes;
   private int looksToSpare;
+  private boolean areArenasLimited;
 
   private MemoryBudget(
       long machineBytes, long collectionBytes, long plannedBytes, ProcessMemory process) {
@@ -161,6 +166,10 @@ public final class MemoryBudget {
     knownBytes = heapBytes + nativeBytes;
     long present = process.privateBytes();
     looksToSpare = present < machineBytes / 2 ? LOOKS_AT_REST : 1;
+    if (!areArenasLimited && present > machineBytes / 3 * 2) {
+      areArenasLimited = true;
+      process.limitArenaSlack(machineBytes / ARENA_SLACK_SHARE);
+    }
     long unknown = present - knownBytes;
     isTight = present > machineBytes - machineBytes / FREE_SHARE;
     if (present <= machineBytes - machineBytes / LEAST_FREE_SHARE) {

@@ -29,6 +29,11 @@ public interface ProcessMemory {
         public void trim() {
           Native.trim();
         }
+
+        @Override
+        public void limitArenaSlack(long bytes) {
+          LibC.limitArenaSlack(bytes);
+        }
       };
 
   /// What is in RAM and has no file behind it, so that the system cannot take it back; 0 where it
@@ -43,6 +48,9 @@ public interface ProcessMemory {
 
   /// Gives memory back that was freed.
   void trim();
+
+  /// Limits the freed memory that each arena of the allocator keeps in spite of [#trim].
+  void limitArenaSlack(long bytes);
 
   /// All of this process that is in RAM; 0 where the system does not tell.
   static long residentBytes() {

@@ -19,6 +19,7 @@ class MemoryBudgetTest {
     private long freed;
     private long emptySlabs; // of the freed
     private int trims;
+    private long arenaSlackBytes = Long.MAX_VALUE;
     private int questions;
 
     @Override
@@ -43,6 +44,23 @@ class MemoryBudgetTest {
       emptySlabs = 0;
       trims++;
     }
+
+    @Override
+    public void limitArenaSlack(long bytes) {
+      arenaSlackBytes = bytes;
+    }
+  }
+
+  @Test
+  void arenasKeepLittleBeforeMemoryGetsTight() {
+    process.others = 700;
+    budget.look(0);
+    assertThat(process.arenaSlackBytes).isEqualTo(Long.MAX_VALUE);
+
+    process.others = 850;
+    budget.look(0);
+    assertThat(budget.isTight()).isFalse();
+    assertThat(process.arenaSlackBytes).isBetween(MIB, 2 * MIB);
   }
 
   @Test
