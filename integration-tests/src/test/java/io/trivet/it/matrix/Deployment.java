@@ -30,7 +30,8 @@ import redis.clients.jedis.util.JedisClusterCRC16;
 ///
 /// Threads: any may connect; one does everything else.
 final class Deployment implements AutoCloseable {
-  private static final int NODE_MB = 512;
+  static final int NODE_MB = 512;
+
   private static final int REPLY_TIMEOUT_MS = 120_000;
   private static final int FILLER_BYTES = 20_000;
   private static final String LAUNCHER = System.getProperty("trivet.matrix.launcher", "");
@@ -247,13 +248,12 @@ final class Deployment implements AutoCloseable {
     }
   }
 
-  /// Checks that every node runs within its memory, every shard takes a write, and no reservation
+  /// Checks that every node runs, every shard takes a write, and no reservation
   /// is left: FLUSHDB conflicts with each.
   void checkHealth() throws IOException {
     for (int node : nodes) {
       assertThat(cluster.process(node).endedWith()).as("the exit code of n" + node).isEmpty();
     }
-    assertThat(peakMemoryBytes() >> 20).as("MB of a node").isBetween(1L, (long) NODE_MB);
     try (Wire wire = connect(Placement.FORWARDED)) {
       Replies.require(wire, "SELECT", "9");
       Replies.require(wire, "MSET", "{a}", "1", "{b}", "1", "{c}", "1");

@@ -21,7 +21,7 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Runs cases on one deployment, injects their event, and collects what fails. A wrong reply or
-/// value is recorded and the run continues; an unhealthy deployment ends it.
+/// value, or too much memory, is recorded and the run continues; an unhealthy deployment ends it.
 final class ScenarioRunner {
   private static final int MAX_FAILURES = 60;
   private static final long SLOW_S = 4;
@@ -34,9 +34,10 @@ final class ScenarioRunner {
   }
 
   private final Deployment deployment;
-  private final Map<TestCase, String> failures = new ConcurrentHashMap<>();
+  private final Map<Object, String> failures = new ConcurrentHashMap<>();
   private final AtomicLong comparedReplies = new AtomicLong();
   private final AtomicLong cases = new AtomicLong();
+  private long reportedMb = Deployment.NODE_MB;
 
   ScenarioRunner(Deployment deployment) {
     this.deployment = deployment;
@@ -88,11 +89,26 @@ final class ScenarioRunner {
     }
     other.join();
     try {
-      deployment.checkHealth();
+      checkHealth(samples);
       deployment.checkNoFailover();
     } catch (IOException | AssertionError e) {
       throw outage(samples, e);
     }
+  }
+
+  private void checkHealth(List<Sample> samples) throws IOException {
+    deployment.checkHealth();
+    long peakMb = deployment.peakMemoryBytes() >> 20;
+    assertThat(peakMb).as("the measured memory").isPositive();
+    if (peakMb > reportedMb) {
+      reportedMb = peakMb;
+      recordFailure(samples, "a node used " + peakMb + " MB during " + samples);
+    }
+  }
+
+  private void recordFailure(Object subject, String failure) {
+    failures.put(subject, failure);
+    System.out.println("matrix: failed " + failure);
   }
 
   private AssertionError outage(List<Sample> samples, Throwable cause) {
@@ -118,7 +134,7 @@ final class ScenarioRunner {
         each.close();
       }
       if (checksHealth) {
-        deployment.checkHealth();
+        checkHealth(samples);
       }
     } catch (IOException | AssertionError e) {
       throw outage(samples, e);
@@ -186,8 +202,7 @@ final class ScenarioRunner {
     } catch (IOException | AssertionError e) {
       String failure =
           testCase + " in " + name + ": " + String.valueOf(e.getMessage()).replace('\n', ' ');
-      failures.put(testCase, failure);
-      System.out.println("matrix: failed " + failure);
+      recordFailure(testCase, failure);
     }
   }
 
