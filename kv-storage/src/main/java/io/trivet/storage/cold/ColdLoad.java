@@ -271,6 +271,7 @@ final class ColdLoad implements ReadPool.Task {
 
   /// Lets eviction catch up after each megabyte. No other turn begins a read meanwhile.
   private void awaitMemory() throws StoreException {
+    boolean isBulk;
     synchronized (this) {
       if (loadedBytes - largestBytes > maxBytes) {
         throw new StoreException(
@@ -281,9 +282,10 @@ final class ColdLoad implements ReadPool.Task {
       }
       unseenBytes = 0;
       waitingForMemory++;
+ isBulk = loadedBytes >= ReadRoom.Part.BYTES_AT_ONCE;
     }
     try {
-      source.room.goOn();
+if (isBulk) {source.room.continueBulkLoad();} else {source.room.goOn();}
     } finally {
       synchronized (this) {
         waitingForMemory--;

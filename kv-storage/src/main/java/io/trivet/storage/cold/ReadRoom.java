@@ -56,6 +56,11 @@ public interface ReadRoom {
   /// @throws StoreException if there is no room and will be none; its cause says so
   default void goOn() throws StoreException {}
 
+  /// [#goOn] for a load that already pins many values. It is refused before all other waits.
+  default void continueBulkLoad() throws StoreException {
+    goOn();
+  }
+
   /// Takes so many bytes more. May wait until others have left memory.
   ///
   /// @param isCollection whether they come to the heap

@@ -1,5 +1,6 @@
 package io.trivet.storage.upkeep;
 
+import io.trivet.storage.upkeep.MemoryWaits.Kind;
 import io.trivet.storage.cold.ReadRoom;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.Keyspace;
@@ -289,7 +290,7 @@ public final class Evictor implements ReadRoom {
         || (isCollection && bytes > memory.collectionBytes() >> COMMAND_SHIFT)) {
       end.accept(new MemoryFullException(bytes));
     } else {
-      waits.add(new MemoryWaits.Wait(bytes, isCollection, false, false, false, end));
+      waits.add(new MemoryWaits.Wait(bytes, isCollection, Kind.WRITE, end));
       memoryIsShort.run();
     }
   }
@@ -317,9 +318,7 @@ public final class Evictor implements ReadRoom {
         new MemoryWaits.Wait(
             missing,
             isCollection,
-            true,
-            isCollection,
-            false,
+isCollection ? Kind.PATIENT_READ : Kind.READ,
             refusal -> {
               taken.add(missing);
               end.complete(refusal);
@@ -368,8 +367,17 @@ public final class Evictor implements ReadRoom {
   /// {@inheritDoc} They may be more than the operator allows, but not more than the machine has.
   @Override
   public void goOn() throws StoreException {
+    continueLoad(Kind.READ);
+  }
+
+  @Override
+  public void continueBulkLoad() throws StoreException {
+    continueLoad(Kind.BULK_READ);
+  }
+
+  private void continueLoad(Kind kind) throws StoreException {
     loadSteps.increment();
-    if (isMachineFull() && !awaitRoomToRead(false)) {
+    if (isMachineFull() && !awaitRoomToRead(kind)) {
       throw new StoreException("keys do not fit into memory together", new MemoryFullException(0));
     }
   }
@@ -390,11 +398,9 @@ public final class Evictor implements ReadRoom {
   }
 
   /// Waits until [#hasRoomToRead]; false if nothing can go any more.
-  ///
-  /// @param isReplay whether a standby's applier waits
-  boolean awaitRoomToRead(boolean isReplay) {
+  boolean awaitRoomToRead(Kind kind) {
     CompletableFuture<@Nullable MemoryFullException> end = new CompletableFuture<>();
-    waits.add(new MemoryWaits.Wait(0, true, true, false, isReplay, end::complete));
+    waits.add(new MemoryWaits.Wait(0, true, kind, end::complete));
     memoryIsShort.run();
     return end.join() == null;
   }
@@ -445,7 +451,7 @@ public final class Evictor implements ReadRoom {
     long endedBefore = waits.ended();
     waits.settle(
         (_, _) -> false,
-        wait -> wait.isRead() && wait.bytes() == 0 && !wait.isPatient() && !wait.isReplay());
+        wait -> wait.kind() == Kind.BULK_READ);
     hasRefusedLoad = waits.ended() > endedBefore;
     return hasRefusedLoad;
   }

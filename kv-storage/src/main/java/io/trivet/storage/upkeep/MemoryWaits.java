@@ -35,26 +35,39 @@ final class MemoryWaits {
     boolean isFor(Wait wait, long promisedBytes);
   }
 
+  /// Who waits.
+  enum Kind {
+    WRITE,
+    READ,
+    /// Refused only if the store takes nothing.
+    PATIENT_READ,
+    /// Pins many values, which its refusal frees.
+    BULK_READ,
+    /// A standby applies frames, which it does even if it is refused.
+    REPLAY
+  }
+
   /// Somebody who waits.
   ///
   /// @param bytes that are to come
   /// @param isCollection whether they come to the heap
-  /// @param isRead whether they are read back from the store
-  /// @param isPatient whether it is refused only if the store takes nothing
-  /// @param isReplay whether a standby applies frames, which it does even if it is refused
   /// @param end hears null if there is room, or that there will be none; must not block
   record Wait(
       long bytes,
       boolean isCollection,
-      boolean isRead,
-      boolean isPatient,
-      boolean isReplay,
-      Consumer<@Nullable MemoryFullException> end) {}
+      Kind kind,
+      Consumer<@Nullable MemoryFullException> end) {
+    boolean isRead() { return kind != Kind.WRITE; }
+
+    boolean isPatient() { return kind == Kind.PATIENT_READ; }
+
+    boolean isReplay() { return kind == Kind.REPLAY; }
+  }
 
   void add(Wait wait) {
     synchronized (waits) {
       if (!isClosed) {
-        if (wait.isRead) {
+        if (wait.isRead()) {
           waits.addFirst(wait);
         } else {
           waits.addLast(wait);

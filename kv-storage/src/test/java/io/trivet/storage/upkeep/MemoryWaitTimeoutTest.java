@@ -81,7 +81,7 @@ final class MemoryWaitTimeoutTest {
         () -> {
           whileWaiting = this::step;
           while (evictor.isAwaited() && nowMs < 60_000) {
-            assertThat(evictor.awaitRoomToRead(false)).isTrue();
+            assertThat(evictor.awaitRoomToRead(MemoryWaits.Kind.READ)).isTrue();
           }
           evictor.close();
         };
@@ -119,12 +119,28 @@ final class MemoryWaitTimeoutTest {
           step();
         };
 
-    assertThat(evictor.awaitRoomToRead(false)).isFalse();
+    assertThat(evictor.awaitRoomToRead(MemoryWaits.Kind.BULK_READ)).isFalse();
     assertThat(ended).isEmpty();
     assertThat(evictor.isFull()).isFalse();
 
-    assertThat(evictor.awaitRoomToRead(false)).isFalse();
+    assertThat(evictor.awaitRoomToRead(MemoryWaits.Kind.BULK_READ)).isFalse();
     assertThat(ended).as("the refusal has freed nothing").containsExactly("small refused at 10000");
+  }
+
+  @Test
+  void aReadOutwaitsTheBulkLoadThatFillsMemory() {
+    isCheckpointing = false;
+    pinnedBytes = 2 * MAX_BYTES;
+    whileWaiting =
+        () -> {
+          step();
+          whileWaiting = this::step;
+          assertThat(evictor.awaitRoomToRead(MemoryWaits.Kind.BULK_READ)).isFalse();
+          pinnedBytes = 0;
+          step();
+        };
+
+    assertThat(evictor.awaitRoomToRead(MemoryWaits.Kind.READ)).isTrue();
   }
 
   private void await(String name, long bytes) {

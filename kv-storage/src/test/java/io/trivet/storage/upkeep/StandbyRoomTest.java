@@ -92,7 +92,7 @@ final class StandbyRoomTest {
   void aClientsReadDoesNotWaitForTheCopy() {
     rename();
 
-    assertThat(evictor.awaitRoomToRead(false)).isFalse();
+    assertThat(evictor.awaitRoomToRead(MemoryWaits.Kind.READ)).isFalse();
 
     assertThat(waitedMs).isBetween(10_000L, 12_000L);
   }
