@@ -248,8 +248,8 @@ final class Deployment implements AutoCloseable {
     }
   }
 
-  /// Checks that every node runs, every shard takes a write, and no reservation
-  /// is left: FLUSHDB conflicts with each.
+  /// Checks that every node runs, every shard takes a write, and no reservation is left: FLUSHDB
+  /// conflicts with each.
   void checkHealth() throws IOException {
     for (int node : nodes) {
       assertThat(cluster.process(node).endedWith()).as("the exit code of n" + node).isEmpty();

@@ -282,10 +282,14 @@ final class ColdLoad implements ReadPool.Task {
       }
       unseenBytes = 0;
       waitingForMemory++;
- isBulk = loadedBytes >= ReadRoom.Part.BYTES_AT_ONCE;
+      isBulk = loadedBytes >= ReadRoom.Part.BYTES_AT_ONCE;
     }
     try {
-if (isBulk) {source.room.continueBulkLoad();} else {source.room.goOn();}
+      if (isBulk) {
+        source.room.continueBulkLoad();
+      } else {
+        source.room.goOn();
+      }
     } finally {
       synchronized (this) {
         waitingForMemory--;

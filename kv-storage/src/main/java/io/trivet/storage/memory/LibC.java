@@ -70,11 +70,12 @@ final class LibC {
         libc.find("malloc_trim")
             .map(trim -> linker.downcallHandle(trim, FunctionDescriptor.of(JAVA_INT, JAVA_LONG)))
             .orElse(null);
-    MALLOPT = libc.find("mallopt")
-        .map(mallopt ->
-            linker.downcallHandle(mallopt, FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT)))
-        .orElse(null);
- tune();
+    MALLOPT =
+        libc.find("mallopt")
+            .map(mallopt ->
+                linker.downcallHandle(mallopt, FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT)))
+            .orElse(null);
+    tune();
     if (ADDRESS.byteSize() != Long.BYTES) {
       throw new ExceptionInInitializerError("Trivet needs a 64-bit platform");
     }

@@ -1,6 +1,5 @@
 package io.trivet.storage.upkeep;
 
-import io.trivet.storage.upkeep.MemoryWaits.Kind;
 import io.trivet.storage.cold.ReadRoom;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.Keyspace;
@@ -8,6 +7,7 @@ import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.memory.MemoryShare;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.thread.Partitions;
+import io.trivet.storage.upkeep.MemoryWaits.Kind;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -318,7 +318,7 @@ public final class Evictor implements ReadRoom {
         new MemoryWaits.Wait(
             missing,
             isCollection,
-isCollection ? Kind.PATIENT_READ : Kind.READ,
+            isCollection ? Kind.PATIENT_READ : Kind.READ,
             refusal -> {
               taken.add(missing);
               end.complete(refusal);
@@ -449,9 +449,7 @@ isCollection ? Kind.PATIENT_READ : Kind.READ,
       return false;
     }
     long endedBefore = waits.ended();
-    waits.settle(
-        (_, _) -> false,
-        wait -> wait.kind() == Kind.BULK_READ);
+    waits.settle((_, _) -> false, wait -> wait.kind() == Kind.BULK_READ);
     hasRefusedLoad = waits.ended() > endedBefore;
     return hasRefusedLoad;
   }

@@ -53,15 +53,18 @@ final class MemoryWaits {
   /// @param isCollection whether they come to the heap
   /// @param end hears null if there is room, or that there will be none; must not block
   record Wait(
-      long bytes,
-      boolean isCollection,
-      Kind kind,
-      Consumer<@Nullable MemoryFullException> end) {
-    boolean isRead() { return kind != Kind.WRITE; }
+      long bytes, boolean isCollection, Kind kind, Consumer<@Nullable MemoryFullException> end) {
+    boolean isRead() {
+      return kind != Kind.WRITE;
+    }
 
-    boolean isPatient() { return kind == Kind.PATIENT_READ; }
+    boolean isPatient() {
+      return kind == Kind.PATIENT_READ;
+    }
 
-    boolean isReplay() { return kind == Kind.REPLAY; }
+    boolean isReplay() {
+      return kind == Kind.REPLAY;
+    }
   }
 
   void add(Wait wait) {

@@ -42,7 +42,8 @@ public final class StandbyRoom implements ReadRoom {
     if (evictor.hasRoomToRead()) {
       failedAtBytes = NONE;
     } else if (isStarted && shouldWait()) {
-      failedAtBytes = evictor.awaitRoomToRead(MemoryWaits.Kind.REPLAY) ? NONE : evictor.presentBytes();
+      failedAtBytes =
+          evictor.awaitRoomToRead(MemoryWaits.Kind.REPLAY) ? NONE : evictor.presentBytes();
     } else {
       failedAtBytes = Math.min(failedAtBytes, evictor.presentBytes());
     }
