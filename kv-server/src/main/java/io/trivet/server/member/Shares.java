@@ -1,5 +1,6 @@
 package io.trivet.server.member;
 
+import io.trivet.server.config.ClusterOptions;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
@@ -30,10 +31,20 @@ public final class Shares {
   private static final long LEAST_BYTES = 4 << 20;
   private static final long SINGLE_NODE_RING_BYTES = 8 << 20;
 
+  private static final int CACHE_SHARE = 16;
+
+  /// A cluster node's classes, code and threads take about 140 MB. On a machine below this size,
+  /// they and a full heap leave room for only half of the usual caches.
+  private static final long SMALL_MACHINE_BYTES = 768 << 20;
+
   private final Config config;
   private final DescriptorLimit descriptors;
   private final MemoryBudget memory;
-  private final long machineBytes = Machine.memoryBytes();
+  private final long machineBytes;
+
+  /// The part of the machine that the command caches get by default, and so does the block cache.
+  private final int cacheShare;
+
   private final AllCheckpoints checkpoints = new AllCheckpoints();
   private final DescriptorPool connections = new DescriptorPool();
   private final BlockCache cache = new BlockCache(LEAST_BYTES);
@@ -71,9 +82,16 @@ public final class Shares {
   ///
   /// @throws IOException if the process has too few file descriptors
   public Shares(Config config) throws IOException {
+    this(config, Machine.memoryBytes());
+  }
+
+  Shares(Config config, long machineBytes) throws IOException {
+    boolean isTight = config.get(ClusterOptions.CLUSTER_ENABLED) && machineBytes < SMALL_MACHINE_BYTES;
+    this.machineBytes = machineBytes;
+    this.cacheShare = isTight ? 2 * CACHE_SHARE : CACHE_SHARE;
     this.config = config;
     this.descriptors = DescriptorLimit.ofProcess();
-    this.memory = MemoryBudget.of(Machine.memoryBytes(), Machine.heapBytes(), 0, ProcessMemory.OWN);
+    this.memory = MemoryBudget.of(machineBytes, Machine.heapBytes(), 0, ProcessMemory.OWN);
     this.share = oneOf(1, null);
     reserve();
   }
@@ -152,7 +170,8 @@ public final class Shares {
   }
 
   private void reserve() {
-    memory.reserve(reservedBytes());
+    long savedBytes = 2 * (machineBytes / CACHE_SHARE - machineBytes / cacheShare);
+    memory.reserve(reservedBytes() + savedBytes); // they are for the JVM, not for keys
   }
 
   /// @param before of the running copies; null if none runs. One that recovers uses the cache too
@@ -171,7 +190,7 @@ public final class Shares {
   /// A single node feeds no standby, so by default its command cache only buffers WAL writes.
   private long logRingBytes(int copies) {
     Option<Long> option = DurabilityOptions.LOG_RING_SIZE;
-    long bytes = Long.highestOneBit(part(option, 16, copies));
+    long bytes = Long.highestOneBit(part(option, cacheShare, copies));
     boolean isDefault = config.get(option).equals(option.defaultValue());
     return isDefault && !Settings.isMember(config)
         ? Math.min(bytes, SINGLE_NODE_RING_BYTES)
@@ -181,7 +200,7 @@ public final class Shares {
   /// On a large machine the default grows: it holds the filters and indexes of all data on disk.
   private long cacheBytes(int copies) {
     Option<Long> option = DurabilityOptions.ROCKSDB_BLOCK_CACHE_SIZE;
-    long bytes = copies * part(option, 16, copies);
+    long bytes = copies * part(option, cacheShare, copies);
     boolean isDefault = config.get(option).equals(option.defaultValue());
     return isDefault ? Math.max(bytes, machineBytes / 64) : bytes;
   }

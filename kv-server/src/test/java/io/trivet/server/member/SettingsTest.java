@@ -25,6 +25,18 @@ import org.junit.jupiter.api.Test;
 /// What the parts are told of the configuration.
 class SettingsTest {
   @Test
+  void aSmallClusterNodeLeavesHalfOfItsCachesToTheJvm() throws Exception {
+    Config cluster = ConfigLoader.load(null, List.of("--cluster-enabled=yes", "--node-id=n1"));
+    Shares.Share small = new Shares(cluster, 512L << 20).share();
+
+    assertThat(small.logRingBytes()).isEqualTo(16 << 20);
+    assertThat(small.cacheBytes()).isEqualTo(16 << 20);
+    assertThat(new Shares(cluster, 1L << 30).share().cacheBytes()).isEqualTo(64 << 20);
+    assertThat(new Shares(ConfigLoader.load(null, List.of()), 512L << 20).share().cacheBytes())
+        .isEqualTo(32 << 20);
+  }
+
+  @Test
   void otherNodesAreServedOnAllAddressesOfClients() throws Exception {
     assertThat(peerHosts("127.0.0.1", "127.0.0.2", "-192.0.2.1"))
         .containsExactly("127.0.0.1", "127.0.0.2");
