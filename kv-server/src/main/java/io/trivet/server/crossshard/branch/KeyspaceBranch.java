@@ -290,12 +290,21 @@ final class KeyspaceBranch implements DraftBranch {
           .services
           .memoryRoom()
           .await(
-              2 * (defersEviction() ? grownBytes : draft.bytes()),
+              defersEviction() ? 2 * grownBytes : draftRoomBytes(),
               false,
               failure ->
                   branches.onLoop(
                       () -> roomAwaited(failure == null || step.allowsOom(), done, refused)));
     }
+  }
+
+  /// Twice the draft, as a margin for the overhead of keys. Where data can move to disk, the margin
+  /// must not halve the limit on what a request adds.
+  private long draftRoomBytes() {
+    boolean isNearLimit = 8 * draft.bytes() > ChunkLimits.memoryBytes(branches.server);
+    return isNearLimit && !ChunkLimits.isCache(branches.server) && !branches.runner.txn().keyspace().isVolatile()
+        ? draft.bytes()
+        : 2 * draft.bytes();
   }
 
   /// A cache need not evict for a whole draft that may yet be refused, because each batch of its

@@ -234,6 +234,17 @@ final class KeyspaceBranchTest {
   }
 
   @Test
+  void aDraftMayAddHalfOfTheMemoryLimit() {
+    node.memoryRoomOnDemand(2 << 20, _ -> {}); // of the fixture's 4 MiB
+    BranchDriver writer = open().hold(exclusive("k"));
+    String write = "SET k " + "x".repeat(1_200_000);
+
+    assertThat(writer.run(write)).isEqualTo(Reply.OK);
+    assertThat(writer.attempt(writer.step(Caller.PLAIN, write)))
+        .isEqualTo(KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY));
+  }
+
+  @Test
   void eventsInvalidationsAndBlockedClientsWaitForTheCommitOfTheFinish() {
     NodeClient subscriber = node.connect();
     client.ask("CONFIG", "SET", "notify-keyspace-events", "KEl");
