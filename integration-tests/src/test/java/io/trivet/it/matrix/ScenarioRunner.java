@@ -29,6 +29,9 @@ final class ScenarioRunner {
   /// How long a client is left to reach its wait. A slower one finds its key, which is right too.
   private static final long BLOCKED_MS = 15;
 
+  /// An event comes up to so much later if the data is heavy, so that it can interrupt a transfer.
+  private static final long LONG_REQUEST_MS = 2_000;
+
   private interface Phase {
     void run(TestCase testCase) throws IOException;
   }
@@ -159,7 +162,8 @@ final class ScenarioRunner {
       sent.add(after(delayMs).thenCompose(_ -> start(List.of(each), "send", TestCase::send)));
     }
     if (event != Event.NONE) {
-      after(BLOCKED_MS).join();
+      boolean isLong = samples.getFirst().scenario().data().isHeavy();
+      after(BLOCKED_MS + (isLong ? random.nextLong(LONG_REQUEST_MS) : 0)).join();
       deployment.inject(event);
     }
     start(early, "release", TestCase::release).join();

@@ -1,7 +1,7 @@
 package io.trivet.server.member;
 
-import io.trivet.server.config.ClusterOptions;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.Option;
@@ -86,7 +86,8 @@ public final class Shares {
   }
 
   Shares(Config config, long machineBytes) throws IOException {
-    boolean isTight = config.get(ClusterOptions.CLUSTER_ENABLED) && machineBytes < SMALL_MACHINE_BYTES;
+    boolean isTight =
+        config.get(ClusterOptions.CLUSTER_ENABLED) && machineBytes < SMALL_MACHINE_BYTES;
     this.machineBytes = machineBytes;
     this.cacheShare = isTight ? 2 * CACHE_SHARE : CACHE_SHARE;
     this.config = config;

@@ -302,7 +302,9 @@ final class KeyspaceBranch implements DraftBranch {
   /// must not halve the limit on what a request adds.
   private long draftRoomBytes() {
     boolean isNearLimit = 8 * draft.bytes() > ChunkLimits.memoryBytes(branches.server);
-    return isNearLimit && !ChunkLimits.isCache(branches.server) && !branches.runner.txn().keyspace().isVolatile()
+    return isNearLimit
+            && !ChunkLimits.isCache(branches.server)
+            && !branches.runner.txn().keyspace().isVolatile()
         ? draft.bytes()
         : 2 * draft.bytes();
   }
