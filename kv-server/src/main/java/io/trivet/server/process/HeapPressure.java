@@ -19,6 +19,9 @@ public final class HeapPressure {
   /// Between two samples. This shows a standby's replay of a large frame, which has no budget.
   private static final long PROMOTED_BYTES = 8 << 20;
 
+  /// G1 counts large arrays as old at once, such as a checkpoint's buffers. They take little time to collect, so there growth counts only with a pause.
+  private static final long G1_PROMOTION_PAUSE_MS = 50;
+
   private static final long LONG_PAUSE_MS = 150;
   private static final long HOLD_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -26,10 +29,12 @@ public final class HeapPressure {
   record Sample(long nowNs, long requestBytes, long oldBytes, long pausedMs) {}
 
   private final Supplier<Sample> sampler;
+  private final long promotionPauseMs;
   private Sample last;
   private long highUntilNs;
 
-  HeapPressure(Supplier<Sample> sampler) {
+  HeapPressure(boolean isG1, Supplier<Sample> sampler) {
+    this.promotionPauseMs = isG1 ? G1_PROMOTION_PAUSE_MS : 0;
     this.sampler = sampler;
     this.last = sampler.get();
     this.highUntilNs = last.nowNs();
@@ -45,7 +50,7 @@ public final class HeapPressure {
         ManagementFactory.getGarbageCollectorMXBeans().stream()
             .filter(collector -> !collector.getName().endsWith("Cycles")) // those are concurrent
             .toList();
-    return new HeapPressure(() ->
+    return new HeapPressure(old.stream().anyMatch(pool -> pool.getName().startsWith("G1")), () ->
         new Sample(
             monotonicNs.getAsLong(),
             requestBytes.getAsLong(),
@@ -56,9 +61,9 @@ public final class HeapPressure {
   /// Takes a sample, and returns whether a long pause is likely.
   public boolean isHigh() {
     Sample now = sampler.get();
+    boolean hasGrown = now.oldBytes() - last.oldBytes() >= PROMOTED_BYTES;
     if (now.requestBytes() >= REQUEST_BYTES
-        || now.oldBytes() - last.oldBytes() >= PROMOTED_BYTES
-        || now.pausedMs() - last.pausedMs() >= LONG_PAUSE_MS) {
+        || now.pausedMs() - last.pausedMs() >= (hasGrown ? promotionPauseMs : LONG_PAUSE_MS)) {
       highUntilNs = now.nowNs() + HOLD_NS;
     }
     last = now;

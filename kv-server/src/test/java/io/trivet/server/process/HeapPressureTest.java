@@ -10,13 +10,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class HeapPressureTest {
   private Sample sample = new Sample(0, 0, 0, 0);
-  private final HeapPressure pressure = new HeapPressure(() -> sample);
+  private HeapPressure pressure = new HeapPressure(false, () -> sample);
 
   @Test
   void ordinaryLoadIsNoPressure() {
     for (int second = 0; second < 100; second++) {
       assertThat(isHigh(second, 1, second, 20L * second)).isFalse();
     }
+  }
+
+  @Test
+  void underG1TheBuffersOfACheckpointAreNoPressure() {
+    pressure = new HeapPressure(true, () -> sample);
+
+    assertThat(isHigh(1, 0, 24, 0)).isFalse();
+    assertThat(isHigh(2, 0, 39, 29)).isFalse();
+    assertThat(isHigh(3, 0, 47, 79)).isTrue();
   }
 
   @ParameterizedTest
