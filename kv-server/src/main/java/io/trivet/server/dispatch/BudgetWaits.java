@@ -48,6 +48,9 @@ final class BudgetWaits {
 
   /// Resumes the client when the budget has room, or for a last attempt when its time is over.
   void park(Client client, long neededBytes, long waitedMs) {
+    if (client.session().isGone()) {
+      return; // it left while a worker had its request, so nothing would end this wait
+    }
     Wait wait = new Wait();
     wait.waitedMs = waitedMs;
     waits.put(client, wait);

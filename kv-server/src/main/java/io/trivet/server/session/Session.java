@@ -724,7 +724,8 @@ public final class Session implements SessionAccess, Subscriber {
     whenGone.run();
   }
 
-  boolean isGone() {
+  /// Whether the client has disconnected.
+  public boolean isGone() {
     return isGone;
   }
 

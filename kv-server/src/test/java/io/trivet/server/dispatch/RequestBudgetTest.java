@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
+import io.trivet.server.resp.Request;
 import io.trivet.storage.memory.RequestBudget;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -68,6 +69,19 @@ final class RequestBudgetTest {
     others.hold(0);
     node.pass(20);
     assertThat(client.take()).isEqualTo(":1\r\n");
+  }
+
+  @Test
+  void aClientThatDisconnectsWhileOnAWorkerLeavesNoWait() {
+    NodeClient leaving = node.connect();
+    var _ = node.dispatcher().dispatch(leaving, Request.of("SORT", "list", "BY", "nosort", "GET", "*"));
+    leaving.abort();
+    node.settle();
+    long tasks = node.loop().runCount();
+
+    node.pass(20);
+
+    assertThat(node.loop().runCount()).isEqualTo(tasks);
   }
 
   @Test
