@@ -44,6 +44,6 @@ public interface CrossShardRequest {
   /// The last call, made exactly once.
   void ended(Outcome outcome);
 
-  /// Between two attempts, it queues for memory. It must keep nothing that a holder may need.
-  default void awaitsMemory() {}
+  /// Between two attempts, it waits for memory or a long attempt. It must keep nothing that other requests need.
+  default void awaitsRetry() {}
 }

@@ -128,7 +128,7 @@ final class RunningRequest {
 
   private void retryWithMemory(long bytes) {
     if (!hasEnded) {
-      request.awaitsMemory();
+      request.awaitsRetry();
       request.resultMemory().awaitTurn(bytes, () -> context.post(this::startAttempt));
     }
   }
@@ -204,6 +204,7 @@ final class RunningRequest {
   void delayed(long holderAgeMs) {
     if (!context.isDue(startedNs + MILLISECONDS.toNanos(holderAgeMs) + LongHolders.LONG_NS)) {
       abandonAttempt();
+      request.awaitsRetry();
       pause(this::startAttempt);
     }
   }

@@ -145,7 +145,7 @@ final class CommandTransaction implements CrossShardRequest {
   }
 
   @Override
-  public void awaitsMemory() {
+  public void awaitsRetry() {
     if (hasScript) {
       scripts.releaseThread();
     }

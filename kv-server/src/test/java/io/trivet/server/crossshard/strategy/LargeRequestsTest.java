@@ -201,6 +201,25 @@ final class LargeRequestsTest {
   }
 
   @Test
+  void scriptsThatWaitForALongAttemptHoldNoThread() {
+    cluster.local("RPUSH cold" + (" " + "e".repeat(1000)).repeat(200));
+    cluster.ownerOf("cold").node.evictPages("cold");
+    cluster.ownerOf("cold").node.disk().hold();
+    Started holder = cluster.exec(2, List.of(), "LSET cold 100 new", "SET {a}held 0");
+    cluster.pass(600);
+    List<Started> waiting = new ArrayList<>();
+    for (int i = 0; i < 32; i++) {
+      waiting.add(eval("return redis.call('LINDEX', 'cold', 100)"));
+    }
+
+    assertThat(await(eval("return redis.call('INCR', '{a}n')"))).isEqualTo(":1");
+    assertThat(holder.answer).isNull();
+    cluster.ownerOf("cold").node.disk().release();
+    cluster.pass(200);
+    assertThat(waiting).allMatch(each -> await(each).equals("new"));
+  }
+
+  @Test
   void aScriptWaitsUntilThereIsMemoryForLua() {
     RequestBudget.Account others = cluster.shard(1).node.requestBudget().newAccount();
     others.hold(RequestBudget.NODE_BYTES);
