@@ -33,6 +33,8 @@ public record ChunkLimits(long wholeBytes) {
   /// A result that is built whole holds its event loop meanwhile.
   private static final long MAX_WHOLE_BYTES = 16 << 20;
 
+  private static final long MAX_LAST_RESORT_BYTES = 256L << 20;
+
   /// What an element takes on the heap beside its bytes while a result is built.
   private static final int ELEMENT_BYTES = 48;
 
@@ -65,7 +67,7 @@ public record ChunkLimits(long wholeBytes) {
   /// The limits where chunks are only for results that the heap may have no room for.
   public ChunkLimits asLastResort() {
     return new ChunkLimits(
-        Math.max(wholeBytes, Math.min(RequestBudget.REPLY_BYTES, MAX_WHOLE_BYTES)));
+        Math.max(wholeBytes, Math.min(RequestBudget.REPLY_BYTES, MAX_LAST_RESORT_BYTES)));
   }
 
   /// Up to this size, sending the sources whole is faster than merging their chunks.
