@@ -19,7 +19,8 @@ public final class HeapPressure {
   /// Between two samples. This shows a standby's replay of a large frame, which has no budget.
   private static final long PROMOTED_BYTES = 8 << 20;
 
-  /// G1 counts large arrays as old at once, such as a checkpoint's buffers. They take little time to collect, so there growth counts only with a pause.
+  /// G1 counts large arrays as old at once, such as a checkpoint's buffers. They take little time
+  /// to collect, so there growth counts only with a pause.
   private static final long G1_PROMOTION_PAUSE_MS = 50;
 
   private static final long LONG_PAUSE_MS = 150;
@@ -50,12 +51,14 @@ public final class HeapPressure {
         ManagementFactory.getGarbageCollectorMXBeans().stream()
             .filter(collector -> !collector.getName().endsWith("Cycles")) // those are concurrent
             .toList();
-    return new HeapPressure(old.stream().anyMatch(pool -> pool.getName().startsWith("G1")), () ->
-        new Sample(
-            monotonicNs.getAsLong(),
-            requestBytes.getAsLong(),
-            old.stream().mapToLong(pool -> pool.getUsage().getUsed()).sum(),
-            pausing.stream().mapToLong(GarbageCollectorMXBean::getCollectionTime).sum()));
+    return new HeapPressure(
+        old.stream().anyMatch(pool -> pool.getName().startsWith("G1")),
+        () ->
+            new Sample(
+                monotonicNs.getAsLong(),
+                requestBytes.getAsLong(),
+                old.stream().mapToLong(pool -> pool.getUsage().getUsed()).sum(),
+                pausing.stream().mapToLong(GarbageCollectorMXBean::getCollectionTime).sum()));
   }
 
   /// Takes a sample, and returns whether a long pause is likely.

@@ -74,7 +74,8 @@ final class RequestBudgetTest {
   @Test
   void aClientThatDisconnectsWhileOnAWorkerLeavesNoWait() {
     NodeClient leaving = node.connect();
-    var _ = node.dispatcher().dispatch(leaving, Request.of("SORT", "list", "BY", "nosort", "GET", "*"));
+    var _ =
+        node.dispatcher().dispatch(leaving, Request.of("SORT", "list", "BY", "nosort", "GET", "*"));
     leaving.abort();
     node.settle();
     long tasks = node.loop().runCount();

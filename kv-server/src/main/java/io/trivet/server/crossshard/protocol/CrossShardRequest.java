@@ -44,6 +44,7 @@ public interface CrossShardRequest {
   /// The last call, made exactly once.
   void ended(Outcome outcome);
 
-  /// Between two attempts, it waits for memory or a long attempt. It must keep nothing that other requests need.
+  /// Between two attempts, it waits for memory or a long attempt. It must keep nothing that other
+  /// requests need.
   default void awaitsRetry() {}
 }
