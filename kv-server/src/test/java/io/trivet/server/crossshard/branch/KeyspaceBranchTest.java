@@ -234,13 +234,12 @@ final class KeyspaceBranchTest {
   }
 
   @Test
-  void aDraftMayAddHalfOfTheMemoryLimit() {
-    node.memoryRoomOnDemand(2 << 20, _ -> {}); // of the fixture's 4 MiB
+  void aDraftNearTheMemoryLimitNeedsRoomOnlyForItself() {
+    node.memoryRoomOnDemand(700_000, _ -> {});
     BranchDriver writer = open().hold(exclusive("k"));
-    String write = "SET k " + "x".repeat(1_200_000);
 
-    assertThat(writer.run(write)).isEqualTo(Reply.OK);
-    assertThat(writer.attempt(writer.step(Caller.PLAIN, write)))
+    assertThat(writer.run("SET k " + "x".repeat(550_000))).isEqualTo(Reply.OK);
+    assertThat(writer.attempt(writer.step(Caller.PLAIN, "SET k " + "y".repeat(300_000))))
         .isEqualTo(KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY));
   }
 
