@@ -20,7 +20,8 @@ final class Replies {
   private static final Pattern SAME_FORM =
       Pattern.compile("spop|.rand(member|field)|randomkey|object");
 
-  private static final Pattern OVER_LIMIT = Pattern.compile("\\bOOM |too large|too much data");
+  private static final Pattern OVER_LIMIT =
+      Pattern.compile("\\bOOM |too large|too much data|needs more memory than");
   private static final Pattern UNAVAILABLE = Pattern.compile("SHARDDOWN|CLUSTERDOWN|LOADING");
 
   private Replies() {}
