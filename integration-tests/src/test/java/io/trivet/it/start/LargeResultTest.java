@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.trivet.it.process.NodeProcess;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,13 +36,30 @@ final class LargeResultTest {
       for (int i = 0; i < MEMBERS; i++) {
         jedis.sadd("set", i + MEMBER);
       }
-      assertThatThrownBy(() -> jedis.sunionstore("copy", "set")).hasMessageStartingWith("OOM");
-      assertThatThrownBy(() -> jedis.zinterstore("copy", "set")).hasMessageStartingWith("OOM");
+      assertThat(jedis.sunionstore("copy", "set")).as("built in chunks").isEqualTo(MEMBERS);
+      assertThat(jedis.zinterstore("copy", "set")).isEqualTo(MEMBERS);
       assertThatThrownBy(() -> jedis.zdiff("set", "none")).hasMessageStartingWith("OOM");
       jedis.setrange("string", 20_000_000, "x");
       assertThatThrownBy(() -> jedis.sendCommand(Command.LCS, "none", "string"))
           .hasMessageContaining("more memory than the node has for answers");
       assertThat(jedis.scard("set")).isEqualTo(MEMBERS);
+    }
+  }
+
+  /// A transaction that started again as a draft would have a lower limit on its reply.
+  @Test
+  void aTransactionMayReadMoreThanMaxmemory() {
+    String[] keys = IntStream.range(0, 50).mapToObj(i -> "key" + i).toArray(String[]::new);
+    try (NodeProcess node = NodeProcess.start(folder, "--maxmemory", "8mb");
+        Jedis jedis = new Jedis("127.0.0.1", node.port(), 60_000)) {
+      for (String key : keys) {
+        jedis.setrange(key, 999_999, "x");
+      }
+      var transaction = jedis.multi();
+      var values = transaction.mget(keys);
+      transaction.exec();
+
+      assertThat(values.get().stream().mapToInt(String::length).sum()).isEqualTo(50_000_000);
     }
   }
 

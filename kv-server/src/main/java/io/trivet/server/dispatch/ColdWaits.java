@@ -97,7 +97,7 @@ final class ColdWaits {
     }
     List<ColdKey> keys = new ArrayList<>(miss.keys());
     keys.addAll(readAhead.guess(client));
-    loader.load(keys, DraftRestart.maxLoadBytes(client.session(), mayRestart), resumption(client));
+    loader.load(keys, ColdLoader.maxBytes(client.session().server()), resumption(client));
     return true;
   }
 

@@ -1,10 +1,8 @@
 package io.trivet.server.dispatch;
 
-import io.trivet.server.command.ChunkLimits;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.ScriptRunner;
-import io.trivet.server.execute.ColdLoader;
 import io.trivet.server.route.CrossShardRules;
 import io.trivet.server.session.Session;
 import io.trivet.storage.keyspace.Keyspace;
@@ -23,12 +21,6 @@ final class DraftRestart {
         && keyspace.allowsFormat4()
         && WorkerExecution.isRepeatable(session, spec)
         && CrossShardRules.mayRestartInOwnShard(session);
-  }
-
-  /// The limit of a request's load. Beyond the memory limit, all other clients would have to wait.
-  static long maxLoadBytes(Session session, boolean mayRestart) {
-    long limitBytes = ChunkLimits.memoryBytes(session.server());
-    return mayRestart ? limitBytes : ColdLoader.maxBytes(limitBytes);
   }
 
   /// Whether a load has failed for lack of memory.

@@ -342,7 +342,7 @@ final class WorkerExecution {
       }
       boolean mayRestart =
           DraftRestart.isPossible(job.client.session(), job.spec, runner.txn().keyspace());
-      long maxBytes = DraftRestart.maxLoadBytes(job.client.session(), mayRestart);
+      long maxBytes = ColdLoader.maxBytes(job.client.session().server());
       IOException failure =
           awaitEnd(done -> services.coldLoader().load(miss.keys(), maxBytes, done));
       if (mayRestart && DraftRestart.lacksMemory(failure)) {

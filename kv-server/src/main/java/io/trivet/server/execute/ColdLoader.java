@@ -1,5 +1,7 @@
 package io.trivet.server.execute;
 
+import io.trivet.server.command.ChunkLimits;
+import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.memory.RequestBudget;
 import java.io.IOException;
@@ -21,8 +23,8 @@ public interface ColdLoader {
 
   /// The limit of a load for a request that needs all its values together. It may exceed a small
   /// `maxmemory`, but must leave the heap room to grow.
-  static long maxBytes(long memoryLimitBytes) {
-    return Math.max(memoryLimitBytes, RequestBudget.NODE_BYTES);
+  static long maxBytes(ServerAccess server) {
+    return Math.max(ChunkLimits.memoryBytes(server), RequestBudget.NODE_BYTES);
   }
 
   /// Loads the keys, or the knowledge that they are absent; `completion` hears of it in any case.

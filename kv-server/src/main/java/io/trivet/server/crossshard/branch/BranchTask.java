@@ -236,7 +236,7 @@ final class BranchTask {
 
   private void startLoad(ColdMissException miss) {
     long limitBytes = ChunkLimits.memoryBytes(branches.server);
-    long maxBytes = work.isDivisible() ? limitBytes / 2 : ColdLoader.maxBytes(limitBytes);
+    long maxBytes = work.isDivisible() ? limitBytes / 2 : ColdLoader.maxBytes(branches.server);
     branches.services.coldLoader().load(miss.keys(), maxBytes, this::waited);
   }
 
