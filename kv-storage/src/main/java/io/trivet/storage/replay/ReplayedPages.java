@@ -111,6 +111,7 @@ final class ReplayedPages {
       case EffectRecord.ListInsert e -> needs.insert(e.index());
       case EffectRecord.ListRemoveAt e -> needs.remove(e.index(), e.index() + 1);
       case EffectRecord.ListRemove _ -> needs.whole();
+      case EffectRecord.AppendChunk _ -> needs.last();
       default -> {}
     }
   }

@@ -57,6 +57,11 @@ public final class ListNeeds {
     want(from, to, false);
   }
 
+  /// To append a chunk, which unlike a push continues the last leaf.
+  public void last() {
+    range(size - 1, size);
+  }
+
   /// To search the whole list. Nothing is needed after that.
   public void whole() {
     range(0, size);
