@@ -366,12 +366,32 @@ final class Candidacy {
     isOnReleased = promises.known().isReleased();
     int mine = ++attempt;
     promises.nominate();
-    LOG.info("requesting promotion config={} keeping={}", promises.known().at(), kept);
+    LOG.info("requesting promotion config={} keeping={} reason={}", promises.known().at(), kept, reason(promises.known()));
     host.standing();
     LocalReplica replica = world.replica();
     Runnable judged = step(mine, () -> propose(mine, kept, before));
     Runnable detached = kept.size() == 1 ? step(mine, () -> replica.sync(judged)) : judged;
     replica.detach(step(mine, detached));
+  }
+
+  /// Why promotion is requested, for the log. A primary that only paused logs nothing about it.
+  private String reason(GroupConfig config) {
+    if (forced != null) {
+      return "forced by an operator";
+    }
+    if (isResuming || config.epoch() == 0 || !config.resume().reports().isEmpty()) {
+      return "there is no primary";
+    }
+    if (config.isReleased()) {
+      return "the primary has released its role";
+    }
+    if (config.isPrimary(world.self().node())) {
+      return "this member was the last primary";
+    }
+    if (isLost) {
+      return "the connection to the primary was reset or refused";
+    }
+    return isIll ? "the primary reports a lapsed lease or a hung disk" : "the primary is silent";
   }
 
   /// A step that is left out if the candidacy is another by then, or none.

@@ -5,6 +5,10 @@ import static io.trivet.raft.Configs.B;
 import static io.trivet.raft.Configs.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.ConfigVersion;
@@ -21,7 +25,9 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /// When a standby stops waiting for its primary.
 final class CandidacyTest {
@@ -103,6 +109,33 @@ final class CandidacyTest {
     isThere = true;
     isLost = true;
     assertThat(waitsMs()).isEqualTo(AgentTimes.DEFAULT.lostPromiseMs());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, false, the primary is silent",
+    "true, false, the connection to the primary was reset or refused",
+    "false, true, the primary reports a lapsed lease or a hung disk"
+  })
+  void logSaysWhyPromotionIsRequested(boolean isReset, boolean isUnhealthy, String reason) {
+    isLost = isReset;
+    isIll = isUnhealthy;
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    Logger logger = (Logger) LoggerFactory.getLogger(Candidacy.class);
+    Level level = logger.getLevel();
+    log.start();
+    logger.addAppender(log);
+    logger.setLevel(Level.INFO);
+    try {
+      waitsMs();
+    } finally {
+      logger.setLevel(level);
+      logger.detachAppender(log);
+    }
+
+    assertThat(log.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .anyMatch(line -> line.startsWith("requesting promotion") && line.endsWith("reason=" + reason));
   }
 
   @Test
