@@ -19,8 +19,8 @@ import picocli.CommandLine.Option;
     description = {
       "Shows a cluster's nodes, and each shard's slots, primary, standbys and lag.",
       "It also shows the running operation, repairs, and why either is paused.",
-      "Exit code 1 if a node is down, a slot is not served, writes are stuck, a copy is corrupt or"
-          + " not in sync, or a member has no vote."
+      "Exit code 1 if a node is down, a slot is not served, writes are stuck, a disk is full,"
+          + " a copy is corrupt or not in sync, or a member has no vote."
           + " Members that a move is adding or removing do not count."
     })
 final class ClusterStatus implements Callable<Integer> {

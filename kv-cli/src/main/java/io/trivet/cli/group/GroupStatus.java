@@ -19,8 +19,8 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     description = {
       "Shows each member's role, epoch, in-sync state, lag and process ID.",
-      "Exit code 1 if no primary serves, a copy is corrupt or not in sync, or a member has"
-          + " no vote."
+      "Exit code 1 if no primary serves, writes are stuck, a disk is full, a copy is corrupt or"
+          + " not in sync, or a member has no vote."
     })
 final class GroupStatus implements Callable<Integer> {
 

@@ -135,19 +135,25 @@ public record Overview(
         .collect(Collectors.joining(", "));
   }
 
-  /// What a status reports below its tables: stuck writes, corrupt copies and missing votes.
+  /// What a status reports below its tables: stuck writes, full disks, corrupt copies and missing
+  /// votes.
   public List<String> memberProblems() {
-    return Stream.of(stuckWrites(), overdueTransactions(), corruptCopies(), nodesWithoutVote())
+    return Stream.of(writeProblems(), overdueTransactions(), corruptCopies(), nodesWithoutVote())
         .flatMap(List::stream)
         .toList();
   }
 
-  private List<String> stuckWrites() {
+  private List<String> writeProblems() {
     List<String> found = new ArrayList<>();
     for (Part part : parts) {
       for (MemberView copy : part.copies()) {
         if (!copy.writeStall().isEmpty()) {
           found.add("%s on %s: %s".formatted(part.name(), copy.member().id(), copy.writeStall()));
+        }
+        if (copy.field("aof_last_write_status").equals("err")) {
+          found.add(
+              "%s on %s: the disk is full or has failed. Run kv doctor"
+                  .formatted(part.name(), copy.member().id()));
         }
       }
     }

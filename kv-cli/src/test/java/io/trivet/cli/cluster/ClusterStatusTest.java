@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 @Timeout(30)
@@ -70,6 +71,16 @@ final class ClusterStatusTest {
       cluster.report(2, 0, "cluster_transactions_overdue:1");
       assertThat(status(cluster.address(1))).isOne();
       assertThat(printed.toString()).contains("n2 has an overdue transaction");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void fullDiskOfAPrimaryOrStandbyFailsTheStatus(int node) throws IOException {
+    try (FakeCluster cluster = new FakeCluster()) {
+      cluster.report(node, 2, "aof_last_write_status:err");
+      assertThat(status(cluster.address(1))).isOne();
+      assertThat(printed.toString()).contains("shard 2 on n" + node + ": the disk is full");
     }
   }
 

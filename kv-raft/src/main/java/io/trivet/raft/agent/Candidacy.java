@@ -366,7 +366,11 @@ final class Candidacy {
     isOnReleased = promises.known().isReleased();
     int mine = ++attempt;
     promises.nominate();
-    LOG.info("requesting promotion config={} keeping={} reason={}", promises.known().at(), kept, reason(promises.known()));
+    LOG.info(
+        "requesting promotion config={} keeping={} reason={}",
+        promises.known().at(),
+        kept,
+        reason(promises.known()));
     host.standing();
     LocalReplica replica = world.replica();
     Runnable judged = step(mine, () -> propose(mine, kept, before));

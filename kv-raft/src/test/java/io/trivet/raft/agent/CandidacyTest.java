@@ -135,7 +135,8 @@ final class CandidacyTest {
 
     assertThat(log.list)
         .extracting(ILoggingEvent::getFormattedMessage)
-        .anyMatch(line -> line.startsWith("requesting promotion") && line.endsWith("reason=" + reason));
+        .anyMatch(
+            line -> line.startsWith("requesting promotion") && line.endsWith("reason=" + reason));
   }
 
   @Test

@@ -61,13 +61,15 @@ final class StagedReplayTest {
       }
       node.checkpoint();
 
-      EffectApplier applier = isStandby ? EffectApplier.live(replaying) : new EffectApplier(replaying);
+      EffectApplier applier =
+          isStandby ? EffectApplier.live(replaying) : new EffectApplier(replaying);
       BulkLoad loads = new BulkLoad(keyspace, node.store, Runnable::run, node.clock);
       for (ValueChunk chunk : chunks.subList(stored, chunks.size())) {
         new PageEviction().evict(keyspace);
         node.set("advances the WAL", "to " + chunk.position());
         EffectRecord effect = new EffectRecord.AppendChunk(Space.STAGING_ID, name, chunk.encode());
-        loads.whileCold(() -> applier.apply(node.log().appendedSequence(), List.of(effect)), () -> {});
+        loads.whileCold(
+            () -> applier.apply(node.log().appendedSequence(), List.of(effect)), () -> {});
       }
 
       node.attempt(KEY, KEY, txn -> new StagedValues(txn).adopt(name, KeyspaceTxn.NEVER), false);
@@ -93,13 +95,17 @@ final class StagedReplayTest {
 
   private static List<ValueChunk> read(SimCheckpoint node) throws IOException {
     List<ValueChunk> chunks = new ArrayList<>();
-    node.attempt(KEY, KEY, txn -> {
-      chunks.clear();
-      ChunkReader reader = new ChunkReader(txn, KEY);
-      for (long at = 0; at < reader.cellCount(); at = chunks.getLast().end()) {
-        chunks.add(reader.read(at, reader.cellCount(), CHUNK_BYTES));
-      }
-    }, false);
+    node.attempt(
+        KEY,
+        KEY,
+        txn -> {
+          chunks.clear();
+          ChunkReader reader = new ChunkReader(txn, KEY);
+          for (long at = 0; at < reader.cellCount(); at = chunks.getLast().end()) {
+            chunks.add(reader.read(at, reader.cellCount(), CHUNK_BYTES));
+          }
+        },
+        false);
     return chunks;
   }
 }
