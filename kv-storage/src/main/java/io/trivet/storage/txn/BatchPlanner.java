@@ -136,11 +136,12 @@ public final class BatchPlanner {
   private boolean count(Target target, EffectRecord effect) {
     Entry entry = target.isReplaced ? null : target.entry;
     switch (effect) {
-      case EffectRecord.Delete _,
-          EffectRecord.PutString _,
-          EffectRecord.PutCollection _,
-          EffectRecord.Transfer _ ->
+      case EffectRecord.Delete _, EffectRecord.PutString _, EffectRecord.PutCollection _ ->
           target.isReplaced = true;
+      case EffectRecord.Transfer _ -> {
+        target.isReplaced = true;
+        countStagedValue();
+      }
       case EffectRecord.SetExpiry _ -> {
         if (entry == null
             || entry.kind().isExpanded()
@@ -162,6 +163,13 @@ public final class BatchPlanner {
       }
     }
     return !target.isReplaced;
+  }
+
+  /// Every copy loads a staged value to adopt it. It is large, so it counts as a whole batch.
+  private void countStagedValue() {
+    long valueBytes = Math.clamp(maxBytes, 1, Integer.MAX_VALUE);
+    bytes += valueBytes;
+    largestValueBytes = Math.max(largestValueBytes, valueBytes);
   }
 
   private void countValue(Target target, long valueBytes) {

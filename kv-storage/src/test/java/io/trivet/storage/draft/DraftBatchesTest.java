@@ -12,13 +12,17 @@ import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.store.CheckpointManifest;
+import io.trivet.storage.txn.ChunkReader;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.txn.StagedValues;
 import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -43,10 +47,12 @@ final class DraftBatchesTest {
     APPEND,
     GROW,
     EDIT_PACKED,
-    EDIT_PAGED
+    EDIT_PAGED,
+    ADOPT_STAGED
   }
 
   private final Draft draft = new Draft(1 << 20);
+  private final Map<Bytes, Bytes> stagedNames = new HashMap<>();
   private Reservation held;
   private SimCheckpoint node = new SimCheckpoint();
 
@@ -164,19 +170,28 @@ final class DraftBatchesTest {
     node = node.restart(0);
   }
 
-  private static void create(Change change, KeyspaceTxn txn, Bytes key) {
+  private void create(Change change, OwnedTxn txn, Bytes key) {
     switch (change) {
       case GROW -> txn.putString(key, X);
       case EDIT_PACKED -> txn.edit(CollectionType.HASH, key).put(key, VALUE);
       case EDIT_PAGED ->
           KEYS.forEach(field -> txn.edit(CollectionType.HASH, key).put(field, VALUE.slice(0, 200)));
+      case ADOPT_STAGED -> {
+        txn.putString(key, VALUE);
+        ChunkReader reader = new ChunkReader(txn, key);
+        StagedValues staged = new StagedValues(txn);
+        stagedNames.put(key, staged.newName(new DatabaseKey(0, key)));
+        staged.append(stagedNames.get(key), reader.read(0, reader.cellCount(), BATCH_BYTES));
+        txn.remove(key);
+      }
       default -> txn.putString(key, VALUE);
     }
   }
 
-  private static void make(Change change, KeyspaceTxn txn, Bytes key) {
+  private void make(Change change, OwnedTxn txn, Bytes key) {
     switch (change) {
       case DELETE -> txn.remove(key);
+      case ADOPT_STAGED -> new StagedValues(txn).adopt(stagedNames.get(key), KeyspaceTxn.NEVER);
       case OVERWRITE -> txn.putString(key, X);
       case EXPIRE -> txn.expireAt(key, LATER_MS);
       case APPEND, GROW -> txn.putRange(key, VALUE.length(), X);
@@ -187,6 +202,7 @@ final class DraftBatchesTest {
   private static boolean isApplied(Change change, KeyspaceTxn txn, Bytes key) {
     return switch (change) {
       case DELETE -> !txn.exists(key);
+      case ADOPT_STAGED -> VALUE.equals(txn.string(key));
       case OVERWRITE -> X.equals(txn.string(key));
       case EXPIRE -> txn.expiresAtMs(key) == LATER_MS && VALUE.equals(txn.string(key));
       case APPEND, GROW -> txn.stringLength(key) == VALUE.length() + 1;
