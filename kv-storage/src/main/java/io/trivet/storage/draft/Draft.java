@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,9 @@ public final class Draft implements AutoCloseable {
 
   /// The indexes of the parts that change each key, ascending.
   private final Map<DatabaseKey, List<Integer>> partsOfKey = new HashMap<>();
+
+  /// The highest slot that each part changes; filled only for a [#scanStep].
+  private final List<Integer> lastSlots = new ArrayList<>();
 
   private final WorkingCopies copies;
   private boolean changesDatabases;
@@ -98,6 +102,7 @@ public final class Draft implements AutoCloseable {
     List<DraftPart> kept = List.copyOf(parts.subList(0, savepoint));
     parts.clear();
     partsOfKey.clear();
+    lastSlots.clear();
     changesDatabases = false;
     bytes = 0;
     kept.forEach(part -> add(part, changedBy(part)));
@@ -132,6 +137,30 @@ public final class Draft implements AutoCloseable {
           save(part, holder, editor);
           copies.add(creations);
         });
+  }
+
+  /// A [#step] that looks at no key below `firstSlot`, except those that `scope` names. It skips
+  /// the other effects there, so a loop that scans and deletes does not repeat all its deletions
+  /// for each page.
+  public <R extends @Nullable Object> R scanStep(
+      OwnedTxn txn, Reservation holder, Claims scope, int firstSlot, Supplier<R> work) {
+    if (firstSlot == 0 || changesDatabases || scope.shard() == null) {
+      return step(txn, holder, scope, work);
+    }
+    DraftEditor editor = new DraftEditor(txn);
+    editor.skipSlotsBefore(firstSlot);
+    lock(txn, holder, scope);
+    Stream<Integer> indexes =
+        Stream.concat(indexesFrom(firstSlot), indexesOf(scope.keys().keySet().stream()));
+    return editor.step(scope, partsAt(indexes), work, part -> save(part, holder, editor));
+  }
+
+  /// The indexes of the parts that change this slot or a higher one.
+  private Stream<Integer> indexesFrom(int slot) {
+    for (DraftPart part : parts.subList(lastSlots.size(), parts.size())) {
+      lastSlots.add(IntStream.of(changedBy(part).slots()).max().orElse(0));
+    }
+    return IntStream.range(0, parts.size()).filter(i -> lastSlots.get(i) >= slot).boxed();
   }
 
   /// A [#step] whose changes and events are discarded.
@@ -223,11 +252,15 @@ public final class Draft implements AutoCloseable {
   }
 
   private List<DraftPart> partsOfAny(Stream<DatabaseKey> keys) {
-    return keys.flatMap(key -> partsOfKey.getOrDefault(key, List.of()).stream())
-        .distinct()
-        .sorted()
-        .map(parts::get)
-        .toList();
+    return partsAt(indexesOf(keys));
+  }
+
+  private Stream<Integer> indexesOf(Stream<DatabaseKey> keys) {
+    return keys.flatMap(key -> partsOfKey.getOrDefault(key, List.of()).stream());
+  }
+
+  private List<DraftPart> partsAt(Stream<Integer> indexes) {
+    return indexes.distinct().sorted().map(parts::get).toList();
   }
 
   void save(DraftPart part, Reservation holder, DraftEditor editor) {

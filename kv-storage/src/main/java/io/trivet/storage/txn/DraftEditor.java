@@ -61,6 +61,7 @@ public final class DraftEditor {
   private IntPredicate ownsSlot = _ -> true;
   private @Nullable ScratchTables borrowedTables;
   private Set<DatabaseKey> copied = Set.of();
+  private int firstSlot;
 
   public DraftEditor(OwnedTxn txn) {
     this.txn = txn;
@@ -134,6 +135,11 @@ public final class DraftEditor {
     borrowedTables = tables;
     borrowed = copies;
     this.ownsSlot = ownsSlot;
+  }
+
+  /// Lets the next [#step] skip earlier effects in lower slots, except on keys that it names.
+  public void skipSlotsBefore(int slot) {
+    firstSlot = slot;
   }
 
   /// Lets the next [#step] use working copies in place of some keys.
@@ -256,7 +262,13 @@ public final class DraftEditor {
   }
 
   private boolean isRepeated(Claims scope, @Nullable DatabaseKey key) {
-    return isIn(scope, key) && (key == null || !copied.contains(key));
+    return isIn(scope, key) && (key == null || !(copied.contains(key) || isSkipped(scope, key)));
+  }
+
+  private boolean isSkipped(Claims scope, DatabaseKey key) {
+    return firstSlot > 0
+        && Slot.of(key.key().array()) < firstSlot
+        && !scope.keys().containsKey(key);
   }
 
   private boolean isOfOtherShard(EffectRecord effect) {

@@ -219,7 +219,8 @@ public final class KeyspaceScan {
         });
   }
 
-  private static int slotOf(long cursor) {
+  /// The first slot that a scan from this cursor may visit.
+  public static int slotOf(long cursor) {
     return (int) (cursor >>> 32) & (Slot.COUNT - 1);
   }
 

@@ -1,5 +1,6 @@
 package io.trivet.server.crossshard.branch;
 
+import io.trivet.server.bytes.Int64Text;
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.ChunkLimits;
@@ -7,6 +8,7 @@ import io.trivet.server.command.ChunkedCommand;
 import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.ResponsePolicy;
 import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.command.ScriptScope;
 import io.trivet.server.command.ShardStrategy;
@@ -38,6 +40,7 @@ import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.DraftPart;
+import io.trivet.storage.txn.KeyspaceScan;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
@@ -101,6 +104,24 @@ final class StepCommands {
     }
     keysOf(runs).addTo(scope, branches.site.slots()::contains);
     return requireHeld(scope);
+  }
+
+  /// The lowest slot in which the commands may look at keys that they do not name.
+  int firstScannedSlot(List<Run> runs) {
+    return runs.stream()
+        .filter(run -> usesUnnamedKeys(spec(run), run.request()))
+        .mapToInt(this::cursorSlot)
+        .min()
+        .orElse(0);
+  }
+
+  /// 0 for a command without a valid cursor.
+  private int cursorSlot(Run run) {
+    if (spec(run).routing().response() != ResponsePolicy.CURSOR) {
+      return 0;
+    }
+    Bytes cursor = run.request().word(1);
+    return Int64Text.isInt64(cursor) ? KeyspaceScan.slotOf(Int64Text.parse(cursor)) : 0;
   }
 
   private KeyLocks keysOf(List<Run> runs) {

@@ -199,9 +199,11 @@ final class StepExecution implements BranchTask.Work {
     return switch (operations.get(results.size())) {
       case Run _ -> {
         List<Run> runs = nextRuns();
+        Claims scope = commands.scope(runs);
+        int firstSlot = scope.shard() == null ? 0 : commands.firstScannedSlot(runs);
         List<Item> items =
-            draft.step(
-                txn, holder, commands.scope(runs), () -> commands.execute(txn, scratch, runs));
+            draft.scanStep(
+                txn, holder, scope, firstSlot, () -> commands.execute(txn, scratch, runs));
         runs.forEach(run -> draining.add(commands.spec(run), run.request(), caller.isScript()));
         yield items;
       }

@@ -23,12 +23,15 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Transaction;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -483,6 +486,45 @@ final class KeyspaceBranchTest {
     assertThat(writer.run("LINDEX k 12345")).isEqualTo(Reply.bulk(Bytes.utf8("12345")));
     writer.finish();
     assertThat(client.ask("LLEN", "k")).isEqualTo(":" + steps + "\r\n");
+  }
+
+  /// A purge script. Its SCAN must not repeat all earlier deletions.
+  @Test
+  @Tag("simulations")
+  @Timeout(30)
+  void aScanSkipsTheDeletionsBehindItsCursor() {
+    List<String> keys = new ArrayList<>(numbered("k", 20_000));
+    keys.sort(Comparator.comparingLong(KeyspaceBranchTest::cursorBefore));
+    client.ask(("MSET " + String.join(" v ", keys) + " v").split(" "));
+    BranchDriver writer = open().hold(new Claim.Shard(true));
+    for (int end = 20; end <= keys.size(); end += 20) {
+      List<String> page = keys.subList(end - 20, end);
+      writer.run("DEL " + String.join(" ", page), "SCAN " + cursorBefore(page.getLast()));
+    }
+    assertThat(writer.run("DBSIZE")).isEqualTo(Reply.integer(0));
+  }
+
+  /// DBSIZE makes a step repeat the whole draft, which gives the expected replies.
+  @Test
+  void aStepWithAScanSeesEarlierChangesOnBothSidesOfItsCursor() {
+    SplittableRandom random = new SplittableRandom(1);
+    Supplier<String> key = () -> "k" + random.nextInt(12);
+    numbered("k", 6).forEach(each -> client.ask("SET", each, "old"));
+    BranchDriver writer = open().hold(new Claim.Shard(true));
+    for (int i = 0; i < 30; i++) {
+      writer.run("APPEND " + key.get() + " x", "RENAME " + key.get() + " " + key.get());
+      writer.run(i == 25 ? "SWAPDB 0 1" : "DEL " + key.get(), "APPEND " + key.get() + " y");
+      String scan = "SCAN " + cursorBefore(key.get()) + " COUNT 99";
+      for (String read :
+          List.of("GET " + key.get(), "SCAN " + cursorBefore(key.get()) + " COUNT 99", "KEYS *")) {
+        assertThat(writer.run(scan, read)).as(read).isEqualTo(writer.run("DBSIZE", read));
+      }
+    }
+    assertThat(writer.run("SCAN x")).isEqualTo(Reply.error(ErrorText.INVALID_CURSOR));
+  }
+
+  private static long cursorBefore(String key) {
+    return (long) Slot.of(Bytes.utf8(key).array()) << 32;
   }
 
   @Test
