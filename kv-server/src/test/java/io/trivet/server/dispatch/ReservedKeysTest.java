@@ -14,6 +14,7 @@ import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.txn.DraftPart;
 import io.trivet.storage.value.Bytes;
 import java.lang.foreign.Arena;
 import java.util.List;
@@ -60,6 +61,21 @@ final class ReservedKeysTest {
     assertThat(other.ask("DBSIZE")).isEqualTo(":0\r\n");
     reservation.release();
     assertThat(client.take()).isEqualTo(OK);
+  }
+
+  @Test
+  void aFunctionAcrossShardsHoldsChangesOfTheLibrariesButNoOtherCall() {
+    String code =
+        "#!lua name=l\nredis.register_function('f', function(k) return redis.call('INCR', k[1]) end)";
+    client.ask("FUNCTION", "LOAD", code);
+    Reservation running = node.reservations().restore(Claims.of(DraftPart.LIBRARIES, SHARED));
+
+    assertThat(client.ask("FCALL", "f", "1", "k")).isEqualTo(":1\r\n");
+    assertThat(exec(other, "FCALL f 1 k", "FUNCTION DELETE l")).isEmpty();
+    assertThat(client.ask("GET", "k")).isEqualTo("$1\r\n1\r\n");
+
+    running.release();
+    assertThat(other.take()).isEqualTo("*2\r\n:2\r\n" + OK);
   }
 
   @Test

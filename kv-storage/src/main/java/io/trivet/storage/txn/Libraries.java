@@ -88,6 +88,7 @@ public final class Libraries {
 
   /// These are the libraries from now on.
   public void replaceAll(Map<Bytes, Bytes> libraries) {
+    txn.reserved.changesLibraries();
     if (libraries.isEmpty()) {
       var _ = txn.changes().remove(entry());
       return;

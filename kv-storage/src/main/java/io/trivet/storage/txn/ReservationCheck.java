@@ -102,12 +102,20 @@ final class ReservationCheck {
         && (stepScope != null || table.mayCover(hash))) {
       byte[] name = new byte[keyLength];
       Native.copyOut(key, name, 0, keyLength);
-      require(new DatabaseKey(space.database(), Bytes.of(name)), intent());
+      require(new DatabaseKey(space.database(), Bytes.of(name)), intent(space));
     }
   }
 
-  private LockMode intent() {
-    return onlyReads ? LockMode.SHARED : LockMode.EXCLUSIVE;
+  /// Every FCALL reads the libraries, so their writers declare themselves by [#changesLibraries].
+  private LockMode intent(Space space) {
+    return onlyReads || space.id() == Space.LIBRARIES_ID ? LockMode.SHARED : LockMode.EXCLUSIVE;
+  }
+
+  /// The transaction is about to change the function libraries.
+  void changesLibraries() {
+    if (!table.isEmpty() && !isExempt) {
+      require(DraftPart.LIBRARIES, LockMode.EXCLUSIVE);
+    }
   }
 
   /// The transaction is about to change a key that it has looked at, though it may be a reader.
