@@ -54,6 +54,7 @@ final class SimTrimNode implements AutoCloseable {
   private Checkpointer checkpointer;
   private ColdReader cold;
   private long committed;
+  private boolean evictsOnlyPages;
 
   SimTrimNode(long seed) throws IOException {
     this(seed, random -> new Workload(random, KEYS, 60));
@@ -65,6 +66,11 @@ final class SimTrimNode implements AutoCloseable {
     store = new ModelStore(random.split());
     workload = workloads.apply(random);
     start();
+  }
+
+  /// Later recoveries use [StartRooms#evictingPages].
+  void evictOnlyPagesInRecovery() {
+    evictsOnlyPages = true;
   }
 
   ModelStore store() {
@@ -251,8 +257,11 @@ final class SimTrimNode implements AutoCloseable {
   }
 
   private void start() throws IOException {
-    recovery =
-        SimStart.recover(disk, store, clock, StartRooms.checkpointing(clock, store.rows().size()));
+    StartRoom room =
+        evictsOnlyPages
+            ? StartRooms.evictingPages(clock)
+            : StartRooms.checkpointing(clock, store.rows().size());
+    recovery = SimStart.recover(disk, store, clock, room);
     keyspace().limits(Workload.SMALL);
     committed = recovery.storedSequence();
     cold = new ColdReader(keyspace(), store, clock, 1);

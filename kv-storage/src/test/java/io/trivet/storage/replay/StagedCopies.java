@@ -61,11 +61,18 @@ final class StagedCopies {
   private DatabaseKey target;
   private Bytes name;
   private int staged;
+  private int minChunks = 1;
 
   /// @param hasStreams whether it stages random streams instead
   StagedCopies(long seed, boolean hasStreams) {
     this.hasStreams = hasStreams;
     this.random = new SplittableRandom(seed);
+  }
+
+  /// Divides even small collections into several chunks; returns this.
+  StagedCopies inSeveralChunks() {
+    minChunks = 3;
+    return this;
   }
 
   /// Returns the sequence of its frame, or 0.
@@ -136,7 +143,8 @@ final class StagedCopies {
     } else if (txn.exists(source) && new ChunkReader(txn, source).isCopyable()) {
       ChunkReader reader = new ChunkReader(txn, source);
       for (long at = 0; at < reader.cellCount(); at = chunks.getLast().end()) {
-        chunks.add(reader.read(at, reader.cellCount(), random.nextInt(1, 4000)));
+        long to = Math.min(reader.cellCount(), at + Math.ceilDiv(reader.cellCount(), minChunks));
+        chunks.add(reader.read(at, to, random.nextInt(1, 4000)));
       }
       value = model.get(0, source);
       target = new DatabaseKey(0, source);

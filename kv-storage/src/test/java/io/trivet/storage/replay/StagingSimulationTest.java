@@ -11,8 +11,11 @@ import io.trivet.storage.value.ValueType;
 import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Staged values among checkpoints, evictions, renames, dropped slots, truncations and power cuts
 /// (ADR 0115). `-Dtrivet.seeds=N` tries more.
@@ -40,10 +43,45 @@ final class StagingSimulationTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRecoveryMayEvictPagesBetweenAnyTwoFrames(boolean hasStreams) {
+    Set<ValueType> types =
+        hasStreams
+            ? Set.of(ValueType.STREAM)
+            : Set.of(ValueType.LIST, ValueType.SET, ValueType.ZSET, ValueType.HASH);
+    for (long seed : TestSeeds.required(1)) {
+      StagedCopies copies = new StagedCopies(seed, hasStreams).inSeveralChunks();
+      assertThatCode(() -> replayWithColdPages(seed, copies, types))
+          .as("seed %d", seed)
+          .doesNotThrowAnyException();
+    }
+  }
+
+  private static void replayWithColdPages(long seed, StagedCopies copies, Set<ValueType> types)
+      throws IOException {
+    try (SimTrimNode node = pagedNode(seed)) {
+      node.evictOnlyPagesInRecovery();
+      for (int round = 0; round < 2 || !copies.adopted.containsAll(types); round++) {
+        assertThat(round).as("rounds until all types were staged").isLessThan(100);
+        node.work(100, true);
+        node.settle();
+        for (int step = 0; step < 40; step++) {
+          node.stage(copies);
+        }
+        node.restart();
+        node.sweep(copies, true);
+      }
+    }
+  }
+
+  private static SimTrimNode pagedNode(long seed) throws IOException {
+    return new SimTrimNode(seed, own -> new Workload(own, 6, 60).withTransfers().mostlyPaged(true));
+  }
+
   private static void live(long seed, StagedCopies copies) throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
-    try (SimTrimNode node =
-        new SimTrimNode(seed, own -> new Workload(own, 6, 60).withTransfers().mostlyPaged(true))) {
+    try (SimTrimNode node = pagedNode(seed)) {
       for (int round = 0; round < 16; round++) {
         for (int steps = random.nextInt(40); steps > 0; steps--) {
           node.stage(copies);

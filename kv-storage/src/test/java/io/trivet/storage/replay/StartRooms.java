@@ -1,14 +1,18 @@
 package io.trivet.storage.replay;
 
 import io.trivet.storage.checkpoint.RecoveryCheckpointer;
+import io.trivet.storage.cold.PageEviction;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.time.Clock;
+import io.trivet.storage.txn.Workload;
 import java.io.IOException;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /// Memory for simulated starts.
 public final class StartRooms {
@@ -22,26 +26,45 @@ public final class StartRooms {
   /// The same for a recovery that may write a checkpoint before any frame, or writes none.
   public static StartRoom checkpointing(Clock clock, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    RecoveryCheckpoints writer = new RecoveryCheckpointer(SimStart.CHECKPOINT, clock);
     int frames = random.nextBoolean() ? 10 : 1_000;
-    return none()
-        .withCheckpoints(
-            new RecoveryCheckpoints() {
-              @Override
-              public CheckpointManifest write(
-                  Keyspace keyspace,
-                  CheckpointStore store,
-                  CheckpointManifest last,
-                  GroupLog log,
-                  long sequence)
-                  throws IOException {
-                return writer.write(keyspace, store, last, log, sequence);
-              }
+    return checkpointing(none(), clock, () -> random.nextInt(frames) == 0, _ -> {});
+  }
 
-              @Override
-              public boolean isDue(StartRoom room) {
-                return random.nextInt(frames) == 0;
-              }
-            });
+  /// Keeps all keys but evicts their pages between frames, even those that opening a key loads.
+  static StartRoom evictingPages(Clock clock) {
+    StartRoom ample = new StartRoom(MemoryBudget.unlimited().share(), 0, new SplittableRandom(1));
+    return checkpointing(
+        ample,
+        clock,
+        () -> true,
+        keyspace -> {
+          keyspace.limits(Workload.SMALL); // by default, a replayed collection fits in its root
+          new PageEviction().evict(keyspace);
+        });
+  }
+
+  private static StartRoom checkpointing(
+      StartRoom memory, Clock clock, BooleanSupplier isDue, Consumer<Keyspace> afterCheckpoint) {
+    RecoveryCheckpoints writer = new RecoveryCheckpointer(SimStart.CHECKPOINT, clock);
+    return memory.withCheckpoints(
+        new RecoveryCheckpoints() {
+          @Override
+          public CheckpointManifest write(
+              Keyspace keyspace,
+              CheckpointStore store,
+              CheckpointManifest last,
+              GroupLog log,
+              long sequence)
+              throws IOException {
+            CheckpointManifest written = writer.write(keyspace, store, last, log, sequence);
+            afterCheckpoint.accept(keyspace);
+            return written;
+          }
+
+          @Override
+          public boolean isDue(StartRoom room) {
+            return isDue.getAsBoolean();
+          }
+        });
   }
 }
