@@ -23,7 +23,7 @@ final class StagingSimulationTest {
 
   @Test
   void aKeyHasAllOfAStagedValueOrNoneAndTheRestIsSwept() {
-    for (long seed : TestSeeds.required(1)) {
+    for (long seed : TestSeeds.required(1).from(1)) {
       StagedCopies copies = new StagedCopies(seed, false);
       assertThatCode(() -> live(seed, copies)).as("seed %d", seed).doesNotThrowAnyException();
       if (seed == 1) {
