@@ -164,7 +164,8 @@ final class ColdListTest {
       assertThat(client.ask("SORT", "set", "ALPHA", "LIMIT", "0", "1")).contains(0 + VALUE);
       assertThat(client.ask("DEBUG", "DIGEST")).matches("[0-9a-f]{40}");
       assertThat(usedBytes(client)).isLessThan(8 << 20);
-      assertThat(client.ask("SUNIONSTORE", "copy", "set")).contains("OOM");
+      assertThat(client.ask("SUNIONSTORE", "copy", "set")).isEqualTo("" + members);
+      assertThat(client.ask("SINTERCARD", "2", "copy", "set")).isEqualTo("" + members);
     }
   }
 
