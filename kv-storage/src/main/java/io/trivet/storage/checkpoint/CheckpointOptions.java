@@ -9,7 +9,6 @@ import io.trivet.storage.store.StoreBatch;
 ///   waiting spares no writes: bounds what a start replays
 /// @param batchBytes rows that are written at one time
 /// @param lockBytes rows that are copied under one hold of a slot's lock
-
 public record CheckpointOptions(long intervalMs, long redoBytes, int batchBytes, int lockBytes) {
 
   public CheckpointOptions {
