@@ -1,5 +1,8 @@
 package io.trivet.server.script;
 
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ThreadPoolExecutor;
 import io.trivet.server.thread.RootTask;
 import java.util.LinkedHashSet;
 import java.util.concurrent.CompletableFuture;
@@ -13,13 +16,13 @@ import java.util.concurrent.ThreadFactory;
 ///
 /// Threads: any. The queue is bounded by the connections, each of which has one request.
 public final class ScriptThreads implements AutoCloseable {
-  private final ExecutorService pool;
+  private final ThreadPoolExecutor pool;
   private final LinkedHashSet<Lease> waiting = new LinkedHashSet<>(); // Threads: under this lock
   private int free; // the same
 
-  /// No thread is started before the first script.
+  /// Starts only as many threads as have been leased at the same time, because each keeps its stack.
   ScriptThreads(int count, ThreadFactory factory) {
-    this.pool = Executors.newFixedThreadPool(count, factory);
+    this.pool = new ThreadPoolExecutor(1, count, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
     this.free = count;
   }
 
@@ -34,6 +37,10 @@ public final class ScriptThreads implements AutoCloseable {
         return lease;
       }
       free--;
+      int leased = pool.getMaximumPoolSize() - free;
+      if (leased > pool.getCorePoolSize()) {
+        pool.setCorePoolSize(leased);
+      }
     }
     granted.run();
     return lease;

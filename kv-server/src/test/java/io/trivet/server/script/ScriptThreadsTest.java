@@ -29,6 +29,23 @@ final class ScriptThreadsTest {
   }
 
   @Test
+  void threadsAreStartedOnlyForConcurrentScripts() {
+    try (ScriptThreads threads = new ScriptThreads(32, Thread::new)) {
+      CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+      threads.lease(() -> {}).execute(mayReturn::join);
+      ScriptThreads.Lease lease = threads.lease(() -> {});
+      List<Thread> used = new ArrayList<>();
+      for (int i = 0; i < 10; i++) {
+        lease.execute(() -> used.add(Thread.currentThread()));
+      }
+      lease.execute(() -> mayReturn.complete(true));
+      mayReturn.join();
+
+      assertThat(used).hasSize(10).containsOnly(used.getFirst());
+    }
+  }
+
+  @Test
   void anAbandonedScriptKeepsItsThreadUntilItReturns() {
     try (ScriptThreads threads = new ScriptThreads(1, Thread::new)) {
       CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
