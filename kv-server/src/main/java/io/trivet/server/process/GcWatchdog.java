@@ -24,10 +24,12 @@ public final class GcWatchdog {
   private static final int PERIODS = 5;
   private static final int PAUSED_PERCENT = 85;
   private static final int FULL_PERCENT = 85;
+  private static final String SERIAL_COLLECTOR = "MarkSweepCompact";
   private static final Set<String> FULL_COLLECTORS =
-      Set.of("MarkSweepCompact", "G1 Old Generation", "PS MarkSweep");
+      Set.of(SERIAL_COLLECTOR, "G1 Old Generation", "PS MarkSweep");
   static final Set<String> OLD_POOLS = Set.of("Tenured Gen", "G1 Old Gen", "PS Old Gen");
 
+  private final SerialHeapShrinker shrinker = new SerialHeapShrinker(Runtime.getRuntime().maxMemory());
   private long lastMs;
   private long lastPausedMs;
   private long lastFullCollections;
@@ -37,7 +39,7 @@ public final class GcWatchdog {
     this.lastMs = nowMs;
   }
 
-  /// Watches this JVM until the server has stopped.
+  /// Watches this JVM until the server has stopped, and drives its [SerialHeapShrinker].
   public static void run(LongSupplier monotonicNs, CountDownLatch stopped) {
     GcWatchdog watchdog = new GcWatchdog(TimeUnit.NANOSECONDS.toMillis(monotonicNs.getAsLong()));
     List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
@@ -46,6 +48,7 @@ public final class GcWatchdog {
         if (watchdog.sample(collectors, monotonicNs.getAsLong())) {
           FatalError.haltForFullHeap();
         }
+        watchdog.shrinkSerialHeap(collectors);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -62,6 +65,17 @@ public final class GcWatchdog {
     }
     return isThrashing(
         TimeUnit.NANOSECONDS.toMillis(nowNs), pausedMs, fullCollections, oldPercent());
+  }
+
+  private void shrinkSerialHeap(List<GarbageCollectorMXBean> collectors) {
+    for (GarbageCollectorMXBean collector : collectors) {
+      if (collector.getName().equals(SERIAL_COLLECTOR)
+          && shrinker.isDue(lastMs, Runtime.getRuntime().totalMemory(), collector.getCollectionCount())) {
+        long beforeMs = collector.getCollectionTime();
+        MemoryRelease.shrinkHeap();
+        shrinker.collected(collector.getCollectionTime() - beforeMs);
+      }
+    }
   }
 
   private static long oldPercent() {

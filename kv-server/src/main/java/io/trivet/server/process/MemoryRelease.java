@@ -74,7 +74,7 @@ public final class MemoryRelease {
     HotSpotDiagnosticMXBean jvm =
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     if (isEnabled(jvm, "UseG1GC") && isEnabled(jvm, "ExplicitGCInvokesConcurrent")) {
-      shrinkHeap(jvm);
+      shrinkHeap();
     }
     ProcessMemory.OWN.trim();
   }
@@ -87,8 +87,9 @@ public final class MemoryRelease {
     }
   }
 
-  /// G1 would keep over three times what is in use.
-  private static void shrinkHeap(HotSpotDiagnosticMXBean jvm) {
+  /// The collector would keep over three times what is in use.
+  static void shrinkHeap() {
+    HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     String usual = jvm.getVMOption(MAX_FREE_PERCENT).getValue();
     jvm.setVMOption(MAX_FREE_PERCENT, jvm.getVMOption(MIN_FREE_PERCENT).getValue());
     try {

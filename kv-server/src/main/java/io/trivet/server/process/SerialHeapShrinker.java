@@ -1,0 +1,51 @@
+package io.trivet.server.process;
+
+/// Decides when to shrink a small heap of the serial collector after a burst of large requests.
+/// That collector shrinks only in full collections, which a grown heap rarely needs, so the memory
+/// would stay lost to keys. [MemoryRelease] does the same for G1.
+///
+/// Threads: one.
+final class SerialHeapShrinker {
+  /// The full collection of a larger heap could cost a primary its lease.
+  private static final long MAX_HEAP_BYTES = 512 << 20;
+
+  private static final long MAX_PAUSE_MS = 200;
+
+  /// A burst is over after this time without a full collection.
+  private static final long QUIET_MS = 60_000;
+
+  /// Consecutive collections return 0, 10, 40 and 100 percent of the excess.
+  private static final int COLLECTIONS = 4;
+
+  private final long maxHeapBytes;
+  private long lastHeapBytes;
+  private long lastCollections;
+  private long quietSinceMs;
+  private int remainingCollections;
+
+  SerialHeapShrinker(long maxHeapBytes) {
+    this.maxHeapBytes = maxHeapBytes;
+  }
+
+  /// Whether the caller should run a full collection now, and then call [#collected].
+  ///
+  /// @param heapBytes the committed size
+  /// @param fullCollections of the serial collector, since the start of the JVM
+  boolean isDue(long nowMs, long heapBytes, long fullCollections) {
+    if (fullCollections > lastCollections) {
+      quietSinceMs = nowMs;
+      if (heapBytes > Math.max(lastHeapBytes, maxHeapBytes / 2) && maxHeapBytes <= MAX_HEAP_BYTES) {
+        remainingCollections = COLLECTIONS;
+      }
+    }
+    lastCollections = fullCollections;
+    lastHeapBytes = heapBytes;
+    return remainingCollections > 0 && nowMs - quietSinceMs >= QUIET_MS;
+  }
+
+  /// Records a collection. A long one ends the series, because much of the heap is in use.
+  void collected(long pauseMs) {
+    lastCollections++;
+    remainingCollections = pauseMs > MAX_PAUSE_MS ? 0 : remainingCollections - 1;
+  }
+}
