@@ -29,7 +29,8 @@ public final class GcWatchdog {
       Set.of(SERIAL_COLLECTOR, "G1 Old Generation", "PS MarkSweep");
   static final Set<String> OLD_POOLS = Set.of("Tenured Gen", "G1 Old Gen", "PS Old Gen");
 
-  private final SerialHeapShrinker shrinker = new SerialHeapShrinker(Runtime.getRuntime().maxMemory());
+  private final SerialHeapShrinker shrinker =
+      new SerialHeapShrinker(Runtime.getRuntime().maxMemory());
   private long lastMs;
   private long lastPausedMs;
   private long lastFullCollections;
@@ -70,7 +71,8 @@ public final class GcWatchdog {
   private void shrinkSerialHeap(List<GarbageCollectorMXBean> collectors) {
     for (GarbageCollectorMXBean collector : collectors) {
       if (collector.getName().equals(SERIAL_COLLECTOR)
-          && shrinker.isDue(lastMs, Runtime.getRuntime().totalMemory(), collector.getCollectionCount())) {
+          && shrinker.isDue(
+              lastMs, Runtime.getRuntime().totalMemory(), collector.getCollectionCount())) {
         long beforeMs = collector.getCollectionTime();
         MemoryRelease.shrinkHeap();
         shrinker.collected(collector.getCollectionTime() - beforeMs);

@@ -89,7 +89,8 @@ public final class MemoryRelease {
 
   /// The collector would keep over three times what is in use.
   static void shrinkHeap() {
-    HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    HotSpotDiagnosticMXBean jvm =
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     String usual = jvm.getVMOption(MAX_FREE_PERCENT).getValue();
     jvm.setVMOption(MAX_FREE_PERCENT, jvm.getVMOption(MIN_FREE_PERCENT).getValue());
     try {

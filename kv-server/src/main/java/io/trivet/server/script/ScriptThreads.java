@@ -1,14 +1,12 @@
 package io.trivet.server.script;
 
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ThreadPoolExecutor;
 import io.trivet.server.thread.RootTask;
 import java.util.LinkedHashSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /// The threads of a member's scripts across shards, which block while their commands travel (ADR
 /// 0098). A request leases one before it reserves any key, so no holder of a reservation ever waits
@@ -20,9 +18,11 @@ public final class ScriptThreads implements AutoCloseable {
   private final LinkedHashSet<Lease> waiting = new LinkedHashSet<>(); // Threads: under this lock
   private int free; // the same
 
-  /// Starts only as many threads as have been leased at the same time, because each keeps its stack.
+  /// Starts only as many threads as have been leased at the same time, because each keeps its
+  /// stack.
   ScriptThreads(int count, ThreadFactory factory) {
-    this.pool = new ThreadPoolExecutor(1, count, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
+    this.pool =
+        new ThreadPoolExecutor(1, count, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
     this.free = count;
   }
 

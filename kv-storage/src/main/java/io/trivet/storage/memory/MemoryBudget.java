@@ -42,6 +42,7 @@ public final class MemoryBudget {
 
   private static final int FREE_SHARE = 6;
   private static final int LEAST_FREE_SHARE = 8;
+  private static final int LEAST_DATA_SHARE = 16;
 
   /// Giving memory back takes time, in which nobody allocates: it must be worth it.
   private static final int WORTH_SHARE = 32;
@@ -53,6 +54,9 @@ public final class MemoryBudget {
   /// The part of the machine that each arena may keep once the process has filled two thirds of it.
   /// Until then arenas keep more, which saves page faults.
   private static final int ARENA_SLACK_SHARE = 1024;
+
+  /// Event loops take it, so it cannot be the lock that [#look] holds while it trims.
+  final Object enlargementLock = new Object();
 
   private final long machineBytes;
   private final long collectionBytes;
@@ -149,7 +153,13 @@ public final class MemoryBudget {
     long expected = Math.min(presentCollectionBytes * HEAP_GROWTH, collectionBytes * 2);
     long heap = Math.max(heapBytes, HEAP_BASE_BYTES + expected);
     long rest = machineBytes - machineBytes / FREE_SHARE - heap - otherBytes;
-    return presentCollectionBytes + Math.max(LEAST_BYTES, rest / 9 * 8);
+    return presentCollectionBytes + Math.max(leastBytes(), rest / 9 * 8);
+  }
+
+  /// A full heap can leave nothing of the rest. Requests would then fail, so data may use some of
+  /// the free part, into which that heap can no longer grow.
+  private long leastBytes() {
+    return Math.max(LEAST_BYTES, machineBytes / LEAST_DATA_SHARE);
   }
 
   /// Looks at what the process really takes.

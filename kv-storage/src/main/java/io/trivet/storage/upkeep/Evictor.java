@@ -49,6 +49,9 @@ public final class Evictor implements ReadRoom {
   /// the `allkeys-*` policies it may bring all of it.
   private static final int COMMAND_SHIFT = 1;
 
+  /// Beside what it adds, a command may pin a source and the value that it replaces.
+  private static final int WORKING_SET_RATIO = 3;
+
   /// Below this limit no command has room, whatever leaves memory: each counts with 4 KiB beside
   /// its words, and may bring half.
   private static final long SMALLEST_LIMIT_BYTES = 8 << 10;
@@ -284,6 +287,11 @@ public final class Evictor implements ReadRoom {
   /// @param end hears null if there is room, or that there will be none: at once, or on the
   ///   housekeeping's thread
   public void await(long bytes, boolean isCollection, Consumer<@Nullable MemoryFullException> end) {
+    if (!policy.deletes()
+        && bytes > limitBytes() / WORKING_SET_RATIO
+        && bytes < Integer.MAX_VALUE) {
+      memory.enlarge(maxBytes, bytes << COMMAND_SHIFT, bytes * WORKING_SET_RATIO);
+    }
     if (hasRoom(bytes, isCollection)) {
       end.accept(null);
     } else if (bytes > limitBytes() >> (policy.mayDelete(false) ? 0 : COMMAND_SHIFT)
@@ -503,6 +511,7 @@ public final class Evictor implements ReadRoom {
     countBlockedTime(nowMs);
     if (Math.abs(nowMs - lookedMs) >= LOOK_MS) {
       lookedMs = nowMs;
+      memory.expireEnlargement(nowMs);
       memory.look(usedBytes.getAsLong(), keyspace.heapBytes());
       keyspace.stagingBacklog().memoryLimit(limitBytes());
     }

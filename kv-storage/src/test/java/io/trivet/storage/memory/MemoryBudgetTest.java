@@ -2,7 +2,9 @@ package io.trivet.storage.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.function.IntToLongFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The division of a machine of 1,200 MiB, of which 480 are heap and 100 are reserved.
@@ -166,6 +168,34 @@ class MemoryBudgetTest {
       assertThat(second.limitBytes(0, 0)).isEqualTo(all - all / 2);
     }
     assertThat(first.limitBytes(0, 0)).as("the other is gone").isEqualTo(all);
+  }
+
+  @Test
+  void aFullHeapLeavesDataASixteenthOfTheMachine() {
+    process.heap = 480;
+    process.others = 600;
+    budget.look(0);
+
+    assertThat(budget.limitBytes(0, 0)).isEqualTo(75 * MIB);
+  }
+
+  @Test
+  void othersGiveWayToAnEnlargedShareUntilItExpires() {
+    long all = budget.limitBytes(0, 0);
+    List<MemoryShare> shares = Stream.generate(budget::share).limit(10).toList();
+    shares.forEach(share -> share.look(all / 10 + 1, 0));
+    MemoryShare first = shares.getFirst();
+
+    first.enlarge(0, 200 * MIB, 300 * MIB);
+    shares.getLast().enlarge(0, 200 * MIB, 300 * MIB);
+    first.look(300 * MIB, 0);
+    first.expireEnlargement(1_000);
+    first.expireEnlargement(25_000);
+    assertThat(first.limitBytes(0, 0)).isEqualTo(300 * MIB);
+    assertThat(shares.stream().mapToLong(share -> share.limitBytes(0, 0)).sum()).isLessThan(all);
+
+    first.expireEnlargement(31_000);
+    assertThat(shares).allMatch(share -> share.limitBytes(0, 0) == all / 10);
   }
 
   @Test

@@ -26,12 +26,13 @@ final class MemoryWaitTimeoutTest {
   private long nowMs;
   private boolean isCheckpointing = true;
   private Runnable whileWaiting = () -> {};
+  private final MemoryBudget budget = MemoryBudget.unlimited();
   private final Evictor evictor =
       new Evictor(
           node.recovery.keyspace(),
           () -> pinnedBytes,
           MAX_BYTES,
-          MemoryBudget.unlimited().share(),
+          budget.share(),
           () -> whileWaiting.run(),
           () -> isCheckpointing);
 
@@ -57,6 +58,22 @@ final class MemoryWaitTimeoutTest {
     }
 
     assertThat(ended).containsExactlyInAnyOrder("large refused at 20000", "small served at 20000");
+  }
+
+  @Test
+  void theLargestWriteDoesNotDependOnTheNumberOfMembers() {
+    pinnedBytes = MAX_BYTES / 8;
+    for (int i = 0; i < 7; i++) {
+      budget.share().look(pinnedBytes, 0);
+    }
+    await("too large", MAX_BYTES / 2 + 1);
+    await("large", MAX_BYTES / 2);
+    assertThat(ended).containsExactly("too large refused at 0", "large served at 0");
+
+    while (nowMs <= 40_000) {
+      step();
+    }
+    assertThat(evictor.limitBytes()).isEqualTo(MAX_BYTES / 8);
   }
 
   @Test
