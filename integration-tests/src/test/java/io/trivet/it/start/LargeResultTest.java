@@ -64,6 +64,23 @@ final class LargeResultTest {
   }
 
   @Test
+  void aCommandMayReadMoreThanMaxmemoryAndHalfTheHeap() {
+    String[] keys = IntStream.range(0, 10_500).mapToObj(i -> "key" + i).toArray(String[]::new);
+    try (NodeProcess node =
+            NodeProcess.startSmall(
+                folder, 512, "--maxmemory", "16mb", "--hll-sparse-max-bytes", "0");
+        Jedis jedis = new Jedis("127.0.0.1", node.port(), 60_000)) {
+      try (var pipeline = jedis.pipelined()) {
+        for (String key : keys) {
+          pipeline.pfadd(key, "member");
+        }
+      }
+      assertThat(jedis.strlen(keys[0])).isGreaterThan(12_000);
+      assertThat(jedis.pfcount(keys)).isOne();
+    }
+  }
+
+  @Test
   void aKeyOrElementThatTheCheckpointHasNoRoomForIsRefused() {
     String tooLong = "x".repeat(30_000_000);
     String longest = "x".repeat(24_000_000);

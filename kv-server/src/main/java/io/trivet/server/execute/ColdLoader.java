@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface ColdLoader {
 
+  /// The request budget of a machine of about 768 MB.
+  long SMALL_BUDGET_BYTES = 144 << 20;
+
   /// Hears that keys are loaded. Threads: any; must not block.
   @FunctionalInterface
   interface Completion {
@@ -21,10 +24,13 @@ public interface ColdLoader {
     void done(@Nullable IOException failure);
   }
 
-  /// The limit of a load for a request that needs all its values together. It may exceed a small
-  /// `maxmemory`, but must leave the heap room to grow.
+  /// The limit of a load for a request that needs all its values together. It may exceed
+  /// `maxmemory` up to the machine's budget, except that a small cluster node must leave its heap
+  /// room to grow.
   static long maxBytes(ServerAccess server) {
-    return Math.max(ChunkLimits.memoryBytes(server), RequestBudget.NODE_BYTES);
+    long bytes = Math.max(ChunkLimits.memoryBytes(server), RequestBudget.NODE_BYTES);
+    boolean isTight = server.cluster() != null && RequestBudget.NODE_BYTES < SMALL_BUDGET_BYTES;
+    return isTight ? bytes : Math.max(bytes, server.storage().machineLimitBytes());
   }
 
   /// Loads the keys, or the knowledge that they are absent; `completion` hears of it in any case.

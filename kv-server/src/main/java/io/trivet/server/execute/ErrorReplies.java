@@ -64,11 +64,18 @@ public final class ErrorReplies {
     return need.isCollectionFull() ? ErrorText.COLLECTION_FULL : ErrorText.OUT_OF_MEMORY;
   }
 
+  /// The error for a failed wait for memory.
+  public static ErrorText outOfMemory(IOException failure) {
+    return failure instanceof MemoryFullException full && full.isOverLimit()
+        ? ErrorText.OVER_MEMORY_LIMIT
+        : ErrorText.OUT_OF_MEMORY;
+  }
+
   /// What a command answers that cannot have its keys from disk (I35), or memory for them.
   public static CommandError coldRead(IOException e) {
     if ((e instanceof MemoryFullException ? e : e.getCause()) instanceof MemoryFullException full) {
       return new CommandError(
-          full.isRequestTooLarge() ? ErrorText.TOO_MANY_PAGES : ErrorText.OUT_OF_MEMORY);
+          full.isRequestTooLarge() ? ErrorText.TOO_MANY_PAGES : outOfMemory(full));
     }
     return coldRead(String.valueOf(e.getMessage()));
   }

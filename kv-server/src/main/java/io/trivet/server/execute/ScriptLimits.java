@@ -94,7 +94,7 @@ public final class ScriptLimits {
   /// arguments of a write, and the name of each key that it has not seen before.
   ///
   /// @throws NoRoomException if it is one too many (I36)
-  /// @throws RollbackException if the scripts have added more than their cache can hold
+  /// @throws RollbackException if the scripts have added more than a cache allows (ADR 0129)
   void count(CommandSpec spec, Request request) {
     deferEviction();
     long bytes = txn.keyCount() > keyCount ? lastReadBytes : 0;
@@ -119,9 +119,10 @@ public final class ScriptLimits {
     }
     services.memoryRoom().overdraw(bytes - overdraftBytes);
     overdraftBytes = bytes;
-    if (Math.min(bytes, storage.keyspaceBytes() - keyspaceBytesBefore)
-        > storage.keyspaceLimitBytes()) {
-      throw RollbackException.withError(ErrorText.OUT_OF_MEMORY);
+    long addedBytes = Math.min(bytes, storage.keyspaceBytes() - keyspaceBytesBefore);
+    if (addedBytes - txn.keyspace().spareHeapBytes() > storage.keyspaceLimitBytes()
+        || addedBytes > storage.machineLimitBytes()) {
+      throw RollbackException.withError(ErrorText.OVER_MEMORY_LIMIT);
     }
   }
 

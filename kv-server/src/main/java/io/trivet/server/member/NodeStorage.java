@@ -84,6 +84,11 @@ final class NodeStorage implements StorageFacts {
   }
 
   @Override
+  public long machineLimitBytes() {
+    return storage.evictor().machineLimitBytes();
+  }
+
+  @Override
   public long keyspaceLimitBytes() {
     return storage.evictor().limitBytes();
   }

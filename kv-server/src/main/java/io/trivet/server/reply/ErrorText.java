@@ -47,6 +47,10 @@ public enum ErrorText {
           + " to loopback only, or set protected-mode to no if the network is trusted."),
   MAX_CLIENTS("ERR max number of clients reached"),
   OUT_OF_MEMORY("OOM command not allowed when used memory > 'maxmemory'."),
+  /// Starts with the text of [#OUT_OF_MEMORY], which clients match.
+  OVER_MEMORY_LIMIT(
+      "OOM command not allowed when used memory > 'maxmemory'. The request is too large for the"
+          + " current memory limit: do not retry it as it is; use less data, or raise the limit."),
   TOO_MANY_PAGES(
       "OOM command not allowed when it needs more of a collection in memory than fits at once:"
           + " read or change fewer elements per command, or give the node more memory."),
@@ -167,10 +171,12 @@ public enum ErrorText {
   NOT_ACROSS_SHARDS("ERR '%s' is not possible in a request that uses several shards"),
   CROSS_SHARD_TOO_LARGE(
       "ERR the request moves or changes too much data for a transaction across shards: nothing was"
-          + " changed, split it or give its keys one hash tag"),
+          + " changed, split it. This limit also applies to large requests within one shard;"
+          + " a hash tag helps only if the keys are in several shards"),
   CROSS_SHARD_TOO_SLOW(
       "ERR the request took too long for a transaction across shards: nothing was changed, split it"
-          + " or give its keys one hash tag"),
+          + ". This limit also applies to large requests within one shard;"
+          + " a hash tag helps only if the keys are in several shards"),
   NOT_FORWARDED_IN_MULTI(
       "ERR '%s' is not possible in a transaction whose keys are on another node: nothing was"
           + " executed"),

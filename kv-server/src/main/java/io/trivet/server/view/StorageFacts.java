@@ -40,6 +40,11 @@ public interface StorageFacts {
   /// The most that it may be now: maxmemory, or what the machine has room for, if that is less.
   long keyspaceLimitBytes();
 
+  /// What [#keyspaceLimitBytes] would be without maxmemory.
+  default long machineLimitBytes() {
+    return keyspaceLimitBytes();
+  }
+
   /// Whether commands that need memory are refused. Cheap: asked for each command.
   boolean isMemoryFull();
 

@@ -157,6 +157,20 @@ final class ServerOptionsTest {
     }
   }
 
+  @Test
+  void aValueAboveTheMemoryLimitIsToldNotToRetry() throws IOException {
+    try (RunningServer node = RunningServer.start(folder, "maxmemory 2mb");
+        RedisTalk client = node.talk()) {
+      assertThat(client.ask("SET", "key", "v".repeat(3 << 20)))
+          .startsWith(OOM)
+          .contains("do not retry");
+      assertThat(client.ask("SETRANGE", "key", "3000000", "v"))
+          .startsWith(OOM)
+          .contains("do not retry");
+      assertThat(client.ask("SET", "key", "small")).isEqualTo("OK");
+    }
+  }
+
   /// As people try out how their programs deal with it.
   @Test
   void writesAreRefusedAtOnceUnderALimitThatNothingFitsInto() throws IOException {

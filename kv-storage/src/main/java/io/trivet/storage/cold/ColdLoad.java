@@ -275,7 +275,7 @@ final class ColdLoad implements ReadPool.Task {
     synchronized (this) {
       if (loadedBytes - largestBytes > maxBytes) {
         throw new StoreException(
-            "keys exceed the limit of their load", new MemoryFullException(loadedBytes));
+            "keys exceed the limit of their load", MemoryFullException.overLimit(loadedBytes));
       }
       if (unseenBytes < ReadRoom.Part.BYTES_AT_ONCE) {
         return;

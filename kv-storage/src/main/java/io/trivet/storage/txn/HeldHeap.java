@@ -114,12 +114,12 @@ public final class HeldHeap {
   }
 
   /// Like [#hold], before so many keys are met. A refusal at the last key would come after the heap
-  /// has filled. Many keys must fit the budget even if the request runs alone.
+  /// has filled.
   ///
   /// @throws NoRoomException if there is no room for them
   public void holdBeforeKeys(long bytes, int keys) {
     long allBytes = bytes + (long) ENTRY_BYTES * keys;
-    if (keys > FEW_KEYS && account != null && allBytes > budgetBytes) {
+    if (keys > FEW_KEYS && account != null && !fitsAlone(allBytes)) {
       throw NoRoomException.ofBudget(RequestBudget.Verdict.TOO_LARGE, allBytes);
     }
     keptBytes += bytes;
@@ -219,8 +219,8 @@ public final class HeldHeap {
     RequestBudget.Account own = Objects.requireNonNull(account);
     long counted = Math.min(bytes, budgetBytes);
     if (mayRefuse()) {
-      boolean fits = bytes == counted || keyspace.hasRoom(bytes - budgetBytes / 2, true);
-      RequestBudget.Verdict verdict = fits ? own.tryHold(counted) : RequestBudget.Verdict.TOO_LARGE;
+      RequestBudget.Verdict verdict =
+          fitsAlone(bytes) ? own.tryHold(counted) : RequestBudget.Verdict.TOO_LARGE;
       if (verdict != RequestBudget.Verdict.GRANTED) {
         throw NoRoomException.ofBudget(verdict, bytes);
       }
@@ -228,6 +228,10 @@ public final class HeldHeap {
       own.hold(counted);
     }
     chargedBytes = bytes;
+  }
+
+  private boolean fitsAlone(long bytes) {
+    return bytes <= budgetBytes || keyspace.hasRoom(bytes - budgetBytes / 2, true);
   }
 
   private void discharge() {

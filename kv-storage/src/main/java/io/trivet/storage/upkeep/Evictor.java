@@ -175,6 +175,11 @@ public final class Evictor implements ReadRoom {
     return memory.limitBytes(maxBytes, collectionBytes());
   }
 
+  /// What [#limitBytes] would be without `maxmemory`.
+  public long machineLimitBytes() {
+    return memory.limitBytes(0, collectionBytes());
+  }
+
   /// What large collections may take.
   public long collectionLimitBytes() {
     return Math.min(memory.collectionBytes(), memory.limitBytes(maxBytes, 0));
@@ -211,14 +216,15 @@ public final class Evictor implements ReadRoom {
     overdraftBytes.addAndGet(bytes);
   }
 
-  /// At most twice the limit, and only what the machine has beyond that limit.
+  /// At most twice what one script may add, and only what the machine has beyond the limit.
   private long grantedOverdraft(long limit) {
     long wanted = overdraftBytes.get();
     if (wanted == 0) {
       return 0;
     }
-    long spare = Math.max(0, memory.limitBytes(0, collectionBytes()) - limit);
-    return Math.min(2 * Math.min(wanted / 2, limit), spare);
+    long spare = Math.max(0, machineLimitBytes() - limit);
+    long scriptBytes = limit + Math.min(keyspace.spareHeapBytes(), spare);
+    return Math.min(2 * Math.min(wanted / 2, scriptBytes), spare);
   }
 
   /// Whether large collections take more than their part, so that some of them must go.
@@ -296,7 +302,7 @@ public final class Evictor implements ReadRoom {
       end.accept(null);
     } else if (bytes > limitBytes() >> (policy.mayDelete(false) ? 0 : COMMAND_SHIFT)
         || (isCollection && bytes > memory.collectionBytes() >> COMMAND_SHIFT)) {
-      end.accept(new MemoryFullException(bytes));
+      end.accept(MemoryFullException.overLimit(bytes));
     } else {
       waits.add(new MemoryWaits.Wait(bytes, isCollection, Kind.WRITE, end));
       memoryIsShort.run();
@@ -360,7 +366,7 @@ public final class Evictor implements ReadRoom {
   /// may be more than the operator allows, as keys may in [#goOn], unless that would delete keys.
   @Override
   public boolean admitsPages(long bytes) throws StoreException {
-    if (policy.deletes() || bytes > memory.limitBytes(0, collectionBytes()) >> COMMAND_SHIFT) {
+    if (policy.deletes() || bytes > machineLimitBytes() >> COMMAND_SHIFT) {
       expect(bytes);
       return false;
     }

@@ -10,6 +10,7 @@ import io.trivet.storage.log.EmptyLog;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.replay.EffectApplier;
 import io.trivet.storage.value.Bytes;
@@ -50,6 +51,19 @@ class HeldHeapTest {
     txn.close();
     log.abandon();
     keyspace.free();
+  }
+
+  @Test
+  void theKeysOfOneCommandMayExceedTheBudgetWhileTheHeapHasRoom() {
+    RequestBudget budget = new RequestBudget(1 << 20);
+    var _ = txn.heap().chargeTo(budget);
+    txn.heap().holdBeforeKeys(0, 15_000);
+    assertThat(budget.usedBytes()).isEqualTo(budget.limitBytes());
+
+    leaveNoRoom();
+    assertThatThrownBy(() -> txn.heap().holdBeforeKeys(0, 15_000))
+        .isInstanceOfSatisfying(
+            NoRoomException.class, need -> assertThat(need.isRequestTooLarge()).isTrue());
   }
 
   @Test

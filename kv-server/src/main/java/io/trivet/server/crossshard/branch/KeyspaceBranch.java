@@ -11,6 +11,7 @@ import io.trivet.server.crossshard.protocol.Watch;
 import io.trivet.server.crossshard.step.Operation;
 import io.trivet.server.crossshard.step.StepCodec;
 import io.trivet.server.execute.DrainRule;
+import io.trivet.server.execute.ErrorReplies;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.thread.RootTask;
 import io.trivet.storage.draft.Draft;
@@ -21,6 +22,7 @@ import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.value.Bytes;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -294,7 +296,7 @@ final class KeyspaceBranch implements DraftBranch {
               false,
               failure ->
                   branches.onLoop(
-                      () -> roomAwaited(failure == null || step.allowsOom(), done, refused)));
+                      () -> roomAwaited(step.allowsOom() ? null : failure, done, refused)));
     }
   }
 
@@ -325,14 +327,15 @@ final class KeyspaceBranch implements DraftBranch {
         && !(step.allowsOom() && branches.server.storage().isMemoryFull());
   }
 
-  private void roomAwaited(boolean mayGoOn, Runnable done, Consumer<Refusal> refused) {
+  private void roomAwaited(
+      @Nullable IOException failure, Runnable done, Consumer<Refusal> refused) {
     if (isReleased) {
       return;
     }
-    if (mayGoOn) {
+    if (failure == null) {
       done.run();
     } else {
-      refused.accept(KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY));
+      refused.accept(KeyspaceBranches.rejected(ErrorReplies.outOfMemory(failure)));
     }
   }
 
@@ -354,9 +357,7 @@ final class KeyspaceBranch implements DraftBranch {
         .services
         .memoryRoom()
         .await(
-            allBytes,
-            false,
-            failure -> branches.onLoop(() -> roomAwaited(failure == null, done, failed)));
+            allBytes, false, failure -> branches.onLoop(() -> roomAwaited(failure, done, failed)));
   }
 
   /// Home's branch may have no claims, and then holds an empty reservation.
