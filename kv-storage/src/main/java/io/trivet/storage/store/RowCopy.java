@@ -3,6 +3,7 @@ package io.trivet.storage.store;
 import io.trivet.storage.page.CorruptPageException;
 import io.trivet.storage.page.PageSet;
 import io.trivet.storage.value.RowLocation;
+import io.trivet.storage.value.RowsDecoder;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -25,7 +26,7 @@ public final class RowCopy {
   private final byte[] source;
   private final byte[] target;
 
-  /// Null in recovery, which takes them from the source's header row.
+  /// Null in recovery, which takes them from the source's header row or index.
   private final @Nullable Stream<byte[]> names;
 
   /// The name of the last row that the cursor has copied.
@@ -98,10 +99,29 @@ public final class RowCopy {
     }
     try {
       return PageSet.<StoreException>open(name -> readable(store, name)).rowNames();
-    } catch (CorruptPageException e) {
-      throw new CorruptStoreException(
-          store.describe(), "a collection that was being copied is unreadable", e);
+    } catch (CorruptPageException _) {
+      return streamNames(store);
     }
+  }
+
+  /// A stream has no header row, but the summaries after its blocks name them. A value with a
+  /// corrupt header or index cannot be opened at the source either, so its copy stays incomplete.
+  private Stream<byte[]> streamNames(CheckpointStore store) throws StoreException {
+    Stream.Builder<byte[]> found = Stream.builder();
+    byte[] from = sourceRow(RowsDecoder.afterStreamBlocks().array());
+    try (StoreCursor rows = store.cursor(from, StoreKey.behind(source))) {
+      while (rows.next()) {
+        byte[] name = nameOf(rows.key());
+        found.add(name);
+        byte[] block = RowsDecoder.summarizedBlock(name);
+        if (block != null) {
+          found.add(block);
+        }
+      }
+    } catch (CorruptStoreException _) {
+      // The store has reported it.
+    }
+    return found.build().sorted(Arrays::compareUnsigned);
   }
 
   private boolean scan(CheckpointStore store, StoreBatch part, long bytes) throws StoreException {
@@ -109,8 +129,7 @@ public final class RowCopy {
     byte[] from = sourceRow(last == null ? new byte[0] : Arrays.copyOf(last, last.length + 1));
     try (StoreCursor rows = store.cursor(from, end)) {
       while (rows.next()) {
-        byte[] row = rows.key();
-        byte[] name = Arrays.copyOfRange(row, source.length, row.length);
+        byte[] name = nameOf(rows.key());
         put(part, name, rows.value());
         last = name;
         if (part.size() >= bytes) {
@@ -143,6 +162,10 @@ public final class RowCopy {
     } catch (CorruptStoreException _) {
       return null; // the store has reported it
     }
+  }
+
+  private byte[] nameOf(byte[] sourceRow) {
+    return Arrays.copyOfRange(sourceRow, source.length, sourceRow.length);
   }
 
   private byte[] sourceRow(byte[] name) {

@@ -137,6 +137,16 @@ public final class RowsDecoder {
     return entries;
   }
 
+  /// Where the rows of a stream continue after its blocks.
+  public static Bytes afterStreamBlocks() {
+    return StreamRows.BEHIND_BLOCKS;
+  }
+
+  /// The name of the stream block that a row summarizes; null for any other row.
+  public static byte @Nullable [] summarizedBlock(byte[] row) {
+    return StreamRows.isSummary(row) ? StreamRows.block(StreamRows.base(row)).array() : null;
+  }
+
   /// The name from which on rows are wanted again, if those behind the last one taken are not.
   public @Nullable Bytes skipsTo() {
     return blockBytes < FIRST_BLOCKS_BYTES ? null : StreamRows.BEHIND_BLOCKS;

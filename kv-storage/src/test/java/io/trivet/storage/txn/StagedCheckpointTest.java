@@ -12,25 +12,37 @@ import io.trivet.storage.keyspace.StagingBacklog;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.table.Space;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ChunkCell;
+import io.trivet.storage.value.StreamChange;
+import io.trivet.storage.value.StreamCursor;
+import io.trivet.storage.value.StreamEntry;
+import io.trivet.storage.value.StreamId;
+import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueChunk;
 import io.trivet.storage.value.ValueType;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// How checkpoints store a staged collection and give its rows to its key (ADR 0116).
 final class StagedCheckpointTest {
   private static final Bytes KEY = Bytes.utf8("key");
   private static final Bytes FORMER = Bytes.utf8("former");
+  private static final Bytes GROUP = Bytes.utf8("group");
+  private static final Bytes SPILLED_RECORD = Bytes.of(new byte[] {StoreKey.SPILLED});
   private static final int ELEMENTS = 40;
   private static final int CORRUPT = ELEMENTS / 2;
 
@@ -39,7 +51,9 @@ final class StagedCheckpointTest {
 
   @AfterEach
   void close() {
-    node.close();
+    if (node != null) {
+      node.close();
+    }
   }
 
   @Test
@@ -66,16 +80,7 @@ final class StagedCheckpointTest {
       }
       attempt(txn -> txn.move(KEY, 0, FORMER));
       adopt();
-      int[] left = {writes};
-      node.store.beforeWrite(() -> {
-        if (left[0]-- == 0) {
-          throw new IOException("the process exits");
-        }
-      });
-      Throwable crash = catchThrowable(node::checkpoint);
-      node.store.beforeWrite(() -> {});
-      node.checkpointer.giveUp();
-      node = node.restart(node.store.pending());
+      Throwable crash = restartAfter(writes);
 
       assertThat(unreadable(FORMER, "old")).isEmpty();
       assertThat(unreadable(KEY, "new"))
@@ -88,6 +93,50 @@ final class StagedCheckpointTest {
       assertThat(crash).hasRootCauseMessage("the process exits");
       node.close();
     }
+  }
+
+  @Test
+  void aStreamLosesOnlyItsCorruptBlockInACrashAfterAnyWrite() throws IOException {
+    for (int writes = 0; ; writes++) {
+      storeStream();
+      rowsWith(CORRUPT).forEach(node.store::corrupt);
+      adopt();
+      Throwable crash = restartAfter(writes);
+
+      assertThat(unreadableEntries()).as("after %d writes", writes).containsExactly(CORRUPT);
+      attempt(txn -> assertThat(StreamView.of(txn, KEY).value().groups()).containsOnlyKeys(GROUP));
+      if (crash == null) {
+        assertThat(writes).isGreaterThan(4);
+        return;
+      }
+      assertThat(crash).hasRootCauseMessage("the process exits");
+      node.close();
+    }
+  }
+
+  /// A list's header; a stream's head, first block, group and a summary.
+  @ParameterizedTest
+  @CsvSource({"LIST, 0", "STREAM, 0", "STREAM, 1", "STREAM, 41", "STREAM, 70"})
+  void recoveryFinishesTheCopyOfAValueThatCannotBeOpened(ValueType type, int corruptRow)
+      throws IOException {
+    if (type == ValueType.STREAM) {
+      storeStream();
+    } else {
+      storeBoth();
+    }
+    adopt();
+    byte[] staged = StoreKey.ofSpace(StoreKey.ROW, Space.STAGING_ID);
+    node.store.corrupt(
+        node.store.rows().keySet().stream()
+            .filter(row -> Arrays.mismatch(row.array(), staged) == staged.length)
+            .toList()
+            .get(corruptRow));
+
+    assertThat(restartWhen(() -> node.store.rows().containsKey(SPILLED_RECORD)))
+        .hasRootCauseMessage("the process exits");
+
+    assertThat(type == ValueType.STREAM ? unreadableEntries() : unreadable(KEY, "new"))
+        .hasSize(ELEMENTS);
   }
 
   @Test
@@ -140,6 +189,47 @@ final class StagedCheckpointTest {
     node.evictAll();
   }
 
+  /// Leaves a staged stream only on disk. Each entry fills a block.
+  private void storeStream() throws IOException {
+    start(new CheckpointOptions(40, 6000, 100_000, 500));
+    node.recovery.keyspace().room((_, _) -> true);
+    StreamValue stream = StreamValue.create();
+    for (int i = 0; i < ELEMENTS; i++) {
+      stream.apply(new StreamChange.Append(entry(i), true, i + 1));
+    }
+    stream.apply(new StreamChange.PutGroup(GROUP, StreamId.MIN, 0));
+    ValueChunk rows = new StreamCursor().read(stream, 0, stream.rowCount(), 1 << 20, _ -> {});
+    attempt(txn -> new StagedValues(txn).append(name, rows));
+    node.checkpoint();
+    node.evictAll();
+  }
+
+  private static StreamEntry entry(int index) {
+    return new StreamEntry(
+        new StreamId(1, index), List.of(elements("new").get(index), Bytes.of(new byte[4096])));
+  }
+
+  private Throwable restartAfter(int writes) throws IOException {
+    int[] left = {writes};
+    return restartWhen(() -> left[0]-- == 0);
+  }
+
+  /// Restarts before a write of a checkpoint; returns its failure, or null if it ended earlier.
+  private Throwable restartWhen(BooleanSupplier crashes) throws IOException {
+    node.store.beforeWrite(() -> {
+      if (crashes.getAsBoolean()) {
+        throw new IOException("the process exits");
+      }
+    });
+    Throwable crash = catchThrowable(node::checkpoint);
+    node.store.beforeWrite(() -> {});
+    node.checkpointer.giveUp();
+    SimCheckpoint crashed = node;
+    node = null; // it must not be freed twice if recovery fails
+    node = crashed.restart(crashed.store.pending());
+    return crash;
+  }
+
   private void stage(int position, List<Bytes> elements) throws IOException {
     List<ChunkCell> cells =
         elements.stream().map(element -> new ChunkCell(0, element, Bytes.EMPTY, 0)).toList();
@@ -169,18 +259,26 @@ final class StagedCheckpointTest {
   /// Checks all elements, and returns the indexes of those that are reported as corrupt.
   private List<Integer> unreadable(Bytes key, String prefix) throws IOException {
     List<Bytes> expected = elements(prefix);
+    return unreadable((txn, i) ->
+        assertThat(txn.view(CollectionType.LIST, key).get(i)).isEqualTo(expected.get(i)));
+  }
+
+  private List<Integer> unreadable(ObjIntConsumer<OwnedTxn> check) throws IOException {
     List<Integer> unreadable = new ArrayList<>();
     for (int i = 0; i < ELEMENTS; i++) {
       int index = i;
       try {
-        attempt(txn ->
-            assertThat(txn.view(CollectionType.LIST, key).get(index))
-                .isEqualTo(expected.get(index)));
+        attempt(txn -> check.accept(txn, index));
       } catch (CorruptStoreException _) {
         unreadable.add(i);
       }
     }
     return unreadable;
+  }
+
+  private List<Integer> unreadableEntries() throws IOException {
+    return unreadable(
+        (txn, i) -> assertThat(StreamView.of(txn, KEY).get(entry(i).id())).isEqualTo(entry(i)));
   }
 
   private void attempt(Consumer<OwnedTxn> work) throws IOException {
