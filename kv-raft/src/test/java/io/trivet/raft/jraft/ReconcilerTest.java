@@ -271,7 +271,8 @@ final class ReconcilerTest {
     peers.start(1);
     for (int index : List.of(1, NEWCOMER)) {
       Await.until(index + " knows the learner", () -> peers.membership(index).equals("012/3"));
-      assertThat(peers.raft(index).member().members().learners()).hasSize(1);
+      // Raft takes a snapshot's configuration after the state machine has loaded it.
+Await.until("so does its Raft node", () -> peers.raft(index).member().members().learners().size() == 1);
     }
 
     peers.lead(1);
