@@ -16,7 +16,6 @@ final class ClientConnection implements AutoCloseable {
       List.of(
           "ACL", "SETUSER", "app", "on", ">secret", "+@all", "%R~*", "~" + KeyNames.PREFIX + "*");
 
-  private static final int LIGHT_REPLY_TIMEOUT_MS = 30_000;
 
   private final Wire wire;
   private final Set<String> invalidated = new HashSet<>();
@@ -25,9 +24,6 @@ final class ClientConnection implements AutoCloseable {
   /// Takes ownership of the wire.
   ClientConnection(Wire wire, Scenario scenario) throws IOException {
     this.wire = wire;
-    if (!scenario.data().isHeavy() && scenario.event() == Event.NONE) {
-      wire.patienceMs(LIGHT_REPLY_TIMEOUT_MS);
-    }
     List<String> setup =
         switch (scenario.client()) {
           case DEFAULT -> List.of("PING");

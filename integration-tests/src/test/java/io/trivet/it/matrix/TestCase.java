@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class TestCase implements AutoCloseable {
   private static final int FILL_BATCH_ARGUMENTS = 400;
   private static final int IDLE_S = 5_000;
+  private static final int LIGHT_REPLY_TIMEOUT_MS = 30_000;
 
   private final Deployment deployment;
   private final Scenario scenario;
@@ -106,7 +107,13 @@ final class TestCase implements AutoCloseable {
 
   /// Opens the client's connection.
   void open() throws IOException {
-    client = new ClientConnection(deployment.connect(scenario.placement()), scenario);
+    Wire wire = deployment.connect(scenario.placement());
+    // A SORT with patterns locks the whole keyspace, so it waits for other clients' heavy cases.
+    boolean hasPatterns = command.name().startsWith("sort") && calls().stream().anyMatch(call -> call.has("BY") || call.has("GET"));
+    if (!scenario.data().isHeavy() && scenario.event() == Event.NONE && !hasPatterns) {
+      wire.patienceMs(LIGHT_REPLY_TIMEOUT_MS);
+    }
+    client = new ClientConnection(wire, scenario);
     if (scenario.client() == Client.TRACKING) {
       for (String key : Call.keysOf(calls())) {
         client.call(List.of("TYPE", key));
