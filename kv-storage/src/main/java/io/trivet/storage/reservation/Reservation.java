@@ -24,6 +24,7 @@ public final class Reservation {
   State state = State.WAITING;
   int unavailableShard = NO_SHARD;
   boolean allowsScans;
+  boolean isFinishing;
 
   /// Its place in the order of arrival, from 1 on; 0 if it was restored.
   long arrival;
@@ -69,6 +70,12 @@ public final class Reservation {
   /// transaction cannot have committed. The callbacks of those who are granted run on this thread.
   public void allowScans(boolean isAllowed) {
     table.allowScans(this, isAllowed);
+  }
+
+  /// Marks a granted reservation whose transaction is applied in batches, which can take long.
+  /// Admissions to the whole shard then let others pass, whose callbacks run on this thread.
+  public void markFinishing() {
+    table.markFinishing(this);
   }
 
   /// Whether it admits a command that lists or counts keys.

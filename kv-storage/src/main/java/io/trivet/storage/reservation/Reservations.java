@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A waiting scan keeps all later writers out, so a reservation that lasts long can [let scans
 /// pass][Reservation#allowScans]. An admission to the whole shard keeps nobody out while it waits
-/// for such an earlier reservation.
+/// for such an earlier reservation. Nor does it, or a scan, behind one that is
+/// [finishing][Reservation#markFinishing].
 ///
 /// A grant takes no slot lock. A transaction that looked at a key earlier may still change it, but
 /// it does so under the key's slot lock, which the holder takes for each of its own accesses.
@@ -42,7 +43,7 @@ public final class Reservations {
   private Group waiting = new Group();
   private long arrivals;
 
-  /// The granted reservations that let scans pass.
+  /// The granted reservations that let scans pass, or are finishing.
   private final Set<Reservation> lasting = new HashSet<>();
 
   /// The claims of the overdue reservations, by the shard that they wait for.
@@ -146,8 +147,8 @@ public final class Reservations {
   private void countWaiting(Reservation request) {
     boolean letsOthersPass =
         request.isAdmission
-            && request.claims.shard() == LockMode.EXCLUSIVE
-            && lasting.stream().anyMatch(holder -> holder.arrival < request.arrival);
+            && request.claims.shard() != null
+            && lasting.stream().anyMatch(holder -> holder.arrival < request.arrival && (holder.isFinishing || !request.isScan()));
     if (!letsOthersPass) {
       waiting.add(request, 1);
     }
@@ -188,6 +189,19 @@ public final class Reservations {
       request.allowsScans = isAllowed;
       group.count(request, 1);
       noteLasting(request);
+      next = queue.isEmpty() ? List.of() : grantWaiting();
+    }
+    next.forEach(each -> each.onGrant.accept(each));
+  }
+
+  void markFinishing(Reservation holder) {
+    List<Reservation> next;
+    synchronized (this) {
+      if (holder.isFinishing) {
+        return;
+      }
+      holder.isFinishing = true;
+      noteLasting(holder);
       next = queue.isEmpty() ? List.of() : grantWaiting();
     }
     next.forEach(each -> each.onGrant.accept(each));
@@ -286,7 +300,7 @@ public final class Reservations {
   }
 
   private void noteLasting(Reservation request) {
-    if (request.state == State.GRANTED && request.allowsScans) {
+    if (request.state == State.GRANTED && (request.allowsScans || request.isFinishing)) {
       lasting.add(request);
     } else if (!lasting.isEmpty()) {
       lasting.remove(request);

@@ -27,6 +27,7 @@ final class ReservationsTest {
     boolean isAdmission;
     boolean isGranted;
     boolean allowsScans;
+    boolean isFinishing;
     int grants;
     Reservation reservation;
   }
@@ -55,6 +56,10 @@ final class ReservationsTest {
       } else if (some != null && !some.isAdmission && random.nextInt(4) == 0) {
         some.allowsScans = !some.allowsScans;
         some.reservation.allowScans(some.allowsScans);
+        grantWaiting();
+      } else if (some != null && some.isGranted && !some.isAdmission && random.nextInt(4) == 0) {
+        some.isFinishing = true;
+        some.reservation.markFinishing();
         grantWaiting();
       } else if (some != null && some.isGranted && !some.isAdmission && random.nextBoolean()) {
         extend(some, claims(random));
@@ -124,9 +129,9 @@ final class ReservationsTest {
   private boolean keepsItsPlace(Request request) {
     return request.isGranted
         || !request.isAdmission
-        || request.claims.shard() != EXCLUSIVE
+        || request.claims.shard() == null
         || requests.subList(0, requests.indexOf(request)).stream()
-            .noneMatch(earlier -> earlier.isGranted && earlier.allowsScans);
+            .noneMatch(earlier -> earlier.isFinishing || (earlier.isGranted && earlier.allowsScans && request.claims.shard() == EXCLUSIVE));
   }
 
   private void check(Claims wanted, Request asker) {

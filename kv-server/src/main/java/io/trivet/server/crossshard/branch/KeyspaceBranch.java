@@ -416,6 +416,11 @@ final class KeyspaceBranch implements DraftBranch {
   }
 
   @Override
+  public void markFinishing() {
+ holder().markFinishing();
+}
+
+  @Override
   public void markOverdue(int shard) {
     holder().markOverdue(shard == NOT_OVERDUE ? Reservation.NO_SHARD : shard);
   }

@@ -58,6 +58,10 @@ public interface LocalBranch {
   /// Whether frames have applied some of the draft, and further ones must apply the rest (T14).
   boolean isPartlyApplied();
 
+  /// Its finish takes further frames. Commands that wait for the whole shard must not delay others
+  /// meanwhile (ADR 0126).
+  void markFinishing();
+
   /// For a restored branch: skips what the frames of an earlier epoch have applied.
   void resumeAt(long position);
 

@@ -81,6 +81,9 @@ final class Participation {
   private int overdueShard = LocalBranch.NOT_OVERDUE;
   private boolean isAbortPending;
 
+  /// Whether its finish needs several frames.
+  private boolean hasBatches;
+
   /// Whether it may be queued for its first grant, and has not told home of a long holder.
   private boolean mayReportDelay;
 
@@ -102,6 +105,7 @@ final class Participation {
     claims.addAll(record.claims());
     preparedAtMs = record.preparedAtMs();
     heardNs = context.nowNs();
+    grantedNs = heardNs;
     if (position == 0) {
       inquire();
     } else {
@@ -176,7 +180,8 @@ final class Participation {
 
   /// Whether it is one of the [LongHolders].
   boolean holdsLong() {
-    return grantedNs != null && isBeforeVote() && context.isDue(grantedNs + LongHolders.LONG_NS);
+    boolean isWorking = isBeforeVote() || (state == State.FINISHING && hasBatches && !isOverdue());
+    return grantedNs != null && isWorking && context.isDue(grantedNs + LongHolders.LONG_NS);
   }
 
   /// All that it has asked for; read-only.
@@ -294,6 +299,8 @@ final class Participation {
     enter(State.FINISHING);
     markOverdue(LocalBranch.NOT_OVERDUE);
     if (branch.isPartlyApplied()) { // its age is the time without progress
+      hasBatches = true;
+      branch.markFinishing();
       preparedAtMs = Math.max(0, context.environment.wallMs().getAsLong());
     }
     context.append(

@@ -1,5 +1,6 @@
 package io.trivet.server.crossshard.protocol;
 
+import java.util.stream.IntStream;
 import static io.trivet.raft.agent.SimWorld.MS;
 import static io.trivet.server.crossshard.protocol.SimOperation.append;
 import static io.trivet.server.crossshard.protocol.SimOperation.read;
@@ -152,6 +153,27 @@ final class ShardTransactionsTest {
     assertThat(waiter.outcome).isEqualTo(COMPLETED);
     assertThat(waiter.attempts).isBetween(3, 70);
     assertThat(primary(1).monitor.fallbacks()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, false", "3, false", "3, true"})
+  void requestBlocksNothingBehindALongFinish(int home, boolean failsOver) {
+    cluster.appliesInBatches = true;
+    cluster.limits = new TransactionLimits(2_000, 30_000, 1 << 20);
+    await(submit(home, batch(IntStream.range(0, 300).mapToObj(i -> append(8, i)).toList())));
+    cluster.pass(500 * MS);
+    if (failsOver) {
+      crash(2, 0);
+      cluster.pass(1_500 * MS);
+    }
+    SimRequest waiter = submit(1, batch(append(0, 1_000), append(8, 1_001)));
+    cluster.pass(500 * MS);
+
+    long startNs = cluster.world.nowNs();
+    assertThat(single(1, append(0, 1_002)).outcome).isEqualTo(COMPLETED);
+    assertThat(cluster.world.nowNs() - startNs).isLessThan(500 * MS);
+    assertThat(waiter.outcome).isNull();
+    assertThat(await(waiter).outcome).isEqualTo(COMPLETED);
   }
 
   @Test

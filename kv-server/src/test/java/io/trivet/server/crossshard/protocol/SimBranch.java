@@ -212,6 +212,11 @@ final class SimBranch implements LocalBranch {
   }
 
   @Override
+  public void markFinishing() {
+ check(!isReleased, "finishes after its release");
+}
+
+  @Override
   public void markOverdue(int shard) {
     check(!isReleased, "is marked after its release");
     overdueShard = shard;
