@@ -86,6 +86,19 @@ final class ColdStreamTest {
     }
   }
 
+  @Test
+  void aRangeMayExceedMaxmemory() throws IOException {
+    try (RunningServer node = RunningServer.start(folder, "maxmemory 2mb");
+        RedisTalk client = node.talk()) {
+      for (int id = 1; id <= 400; id++) {
+        client.ask("XADD", "s", "" + id, "f", VALUE);
+      }
+
+      assertThat(client.ask("XREVRANGE", "s", "+", "-").length()).isGreaterThan(400 * VALUE.length());
+      assertThat(client.ask("SET", "other", "1")).isEqualTo("OK");
+    }
+  }
+
   private static void produceAndRelease(RedisTalk client, String name) throws IOException {
     String id = produce(client, name);
     client.ask("XGROUP", "CREATE", "jobs", name, "0");

@@ -120,9 +120,9 @@ final class PartialLoads {
     }
 
     @Override
-    public boolean admitsPages(long bytes) throws StoreException {
+    public boolean admitsPages(long bytes, boolean isOnHeap) throws StoreException {
       requirePermit();
-      return room.admitsPages(bytes);
+      return room.admitsPages(bytes, isOnHeap);
     }
 
     private void requirePermit() throws StoreException {
@@ -154,10 +154,6 @@ final class PartialLoads {
       room.beginKey();
     }
 
-    @Override
-    public void expect(long bytes) throws StoreException {
-      room.expect(bytes);
-    }
 
     @Override
     public void goOn() throws StoreException {

@@ -36,17 +36,13 @@ public interface ReadRoom {
   /// @throws StoreException if it is not to be, with a cause that says so
   default void beginKey() throws StoreException {}
 
-  /// Blocks of a stream, of so many bytes, are needed together.
+  /// Pages of a collection, of so many bytes, are needed together.
   ///
-  /// @throws StoreException if they can never be, with a cause that says so
-  default void expect(long bytes) throws StoreException {}
-
-  /// Pages of another collection, of so many bytes, are needed together.
-  ///
+  /// @param isOnHeap true for the blocks of a stream
   /// @return true if they need only [#goOn] between their parts; false if each part must [#take]
   ///   its room
   /// @throws StoreException if they can never be, with a cause that says so
-  default boolean admitsPages(long bytes) throws StoreException {
+  default boolean admitsPages(long bytes, boolean isOnHeap) throws StoreException {
     return false;
   }
 

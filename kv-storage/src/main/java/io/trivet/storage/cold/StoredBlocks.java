@@ -41,7 +41,7 @@ final class StoredBlocks {
         room.goOn(); // a command may miss any number of times, and keeps all that it has missed
         return load(key, lacks, false);
       }
-      boolean isAdmitted = isAdmitted(key, lacks.bytes());
+      boolean isAdmitted = room.admitsPages(lacks.bytes(), key.blocks().getFirst() instanceof IndexedBlock);
       room.beginLarge();
       try {
         return load(key, lacks, isAdmitted);
@@ -51,15 +51,6 @@ final class StoredBlocks {
     } finally {
       key.blocks().forEach(Page::unpin);
     }
-  }
-
-  /// Whether blocks of so many bytes need not take their room part by part.
-  private boolean isAdmitted(ColdKey key, long bytes) throws StoreException {
-    if (key.blocks().getFirst() instanceof IndexedBlock) {
-      room.expect(bytes);
-      return false;
-    }
-    return room.admitsPages(bytes);
   }
 
   private long load(ColdKey key, BlockResidence.Lacks all, boolean isAdmitted)

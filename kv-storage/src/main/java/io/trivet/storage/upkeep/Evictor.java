@@ -354,9 +354,8 @@ public final class Evictor implements ReadRoom {
     read(isCollection).add(-bytes);
   }
 
-  /// {@inheritDoc} They may be as large as a collection that writes can fill in memory.
-  @Override
-  public void expect(long bytes) throws StoreException {
+  /// Pages may be as large as a collection that writes can fill in memory.
+  private void expect(long bytes) throws StoreException {
     if (!isWithin(bytes, collectionLimitBytes(), SLACK_SHIFT)) {
       throw tooLarge(bytes);
     }
@@ -365,8 +364,8 @@ public final class Evictor implements ReadRoom {
   /// {@inheritDoc} A range of a sorted set may have each of its members on another page. So pages
   /// may be more than the operator allows, as keys may in [#goOn], unless that would delete keys.
   @Override
-  public boolean admitsPages(long bytes) throws StoreException {
-    if (policy.deletes() || bytes > machineLimitBytes() >> COMMAND_SHIFT) {
+  public boolean admitsPages(long bytes, boolean isOnHeap) throws StoreException {
+    if (policy.deletes() || bytes > machineLimitBytes() >> COMMAND_SHIFT || (isOnHeap && bytes > memory.collectionBytes() >> COMMAND_SHIFT)) {
       expect(bytes);
       return false;
     }
