@@ -1,6 +1,5 @@
 package io.trivet.it.matrix;
 
-import io.trivet.it.matrix.Scenario.Event;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
 import java.io.IOException;
@@ -15,7 +14,6 @@ final class ClientConnection implements AutoCloseable {
   static final List<String> CREATE_USER =
       List.of(
           "ACL", "SETUSER", "app", "on", ">secret", "+@all", "%R~*", "~" + KeyNames.PREFIX + "*");
-
 
   private final Wire wire;
   private final Set<String> invalidated = new HashSet<>();

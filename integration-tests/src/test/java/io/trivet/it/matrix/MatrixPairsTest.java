@@ -60,7 +60,12 @@ final class MatrixPairsTest {
   }
 
   private void run(Server server) throws IOException {
-    List<Scenario> scenarios = Scenarios.pairwise(Scenarios.all().stream().filter(s -> IS_EXHAUSTIVE || s.data() != Data.BEYOND_NODE).toList(), SEED);
+    List<Scenario> scenarios =
+        Scenarios.pairwise(
+            Scenarios.all().stream()
+                .filter(s -> IS_EXHAUSTIVE || s.data() != Data.BEYOND_NODE)
+                .toList(),
+            SEED);
     SplittableRandom random = new SplittableRandom(SEED + server.ordinal());
     for (boolean isCluster : List.of(true, false)) {
       List<Scenario> own =

@@ -109,7 +109,9 @@ final class TestCase implements AutoCloseable {
   void open() throws IOException {
     Wire wire = deployment.connect(scenario.placement());
     // A SORT with patterns locks the whole keyspace, so it waits for other clients' heavy cases.
-    boolean hasPatterns = command.name().startsWith("sort") && calls().stream().anyMatch(call -> call.has("BY") || call.has("GET"));
+    boolean hasPatterns =
+        command.name().startsWith("sort")
+            && calls().stream().anyMatch(call -> call.has("BY") || call.has("GET"));
     if (!scenario.data().isHeavy() && scenario.event() == Event.NONE && !hasPatterns) {
       wire.patienceMs(LIGHT_REPLY_TIMEOUT_MS);
     }

@@ -272,7 +272,9 @@ final class ReconcilerTest {
     for (int index : List.of(1, NEWCOMER)) {
       Await.until(index + " knows the learner", () -> peers.membership(index).equals("012/3"));
       // Raft takes a snapshot's configuration after the state machine has loaded it.
-Await.until("so does its Raft node", () -> peers.raft(index).member().members().learners().size() == 1);
+      Await.until(
+          "so does its Raft node",
+          () -> peers.raft(index).member().members().learners().size() == 1);
     }
 
     peers.lead(1);

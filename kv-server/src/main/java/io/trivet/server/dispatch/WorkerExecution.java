@@ -292,6 +292,9 @@ final class WorkerExecution {
         policy = policy.after(abort, takesTurn || job.hasTurn);
         CommandError refusal = policy.refusal();
         if (refusal != null) {
+          if (abort instanceof Abort.Cold) {
+            restartAsDraftIfPossible();
+          }
           return ErrorReplies.rolledBack(job.spec, refusal);
         }
         switch (abort) {
@@ -340,17 +343,21 @@ final class WorkerExecution {
       if (policy.waitsBeforeLoad(miss)) {
         var _ = awaitEnd(done -> services.memoryRoom().await(0, false, done));
       }
-      boolean mayRestart =
-          DraftRestart.isPossible(job.client.session(), job.spec, runner.txn().keyspace());
       long maxBytes = ColdLoader.maxBytes(job.client.session().server());
       IOException failure =
           awaitEnd(done -> services.coldLoader().load(miss.keys(), maxBytes, done));
-      if (mayRestart && DraftRestart.lacksMemory(failure)) {
+      if (DraftRestart.lacksMemory(failure)) {
+        restartAsDraftIfPossible();
+      }
+      return failure == null ? null : ErrorReplies.coldRead(failure);
+    }
+
+    private void restartAsDraftIfPossible() {
+      if (DraftRestart.isPossible(job.client.session(), job.spec, runner.txn().keyspace())) {
         reads.end();
         needsOtherShard = true;
         var _ = awaitEnd(done -> services.memoryRoom().await(0, false, done));
       }
-      return failure == null ? null : ErrorReplies.coldRead(failure);
     }
 
     /// Returns why the job is given up, or null if it can run again.

@@ -94,7 +94,8 @@ final class ColdStreamTest {
         client.ask("XADD", "s", "" + id, "f", VALUE);
       }
 
-      assertThat(client.ask("XREVRANGE", "s", "+", "-").length()).isGreaterThan(400 * VALUE.length());
+      assertThat(client.ask("XREVRANGE", "s", "+", "-").length())
+          .isGreaterThan(400 * VALUE.length());
       assertThat(client.ask("SET", "other", "1")).isEqualTo("OK");
     }
   }

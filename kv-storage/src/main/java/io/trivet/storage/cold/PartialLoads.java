@@ -154,7 +154,6 @@ final class PartialLoads {
       room.beginKey();
     }
 
-
     @Override
     public void goOn() throws StoreException {
       room.goOn();

@@ -41,7 +41,8 @@ final class StoredBlocks {
         room.goOn(); // a command may miss any number of times, and keeps all that it has missed
         return load(key, lacks, false);
       }
-      boolean isAdmitted = room.admitsPages(lacks.bytes(), key.blocks().getFirst() instanceof IndexedBlock);
+      boolean isAdmitted =
+          room.admitsPages(lacks.bytes(), key.blocks().getFirst() instanceof IndexedBlock);
       room.beginLarge();
       try {
         return load(key, lacks, isAdmitted);

@@ -148,7 +148,9 @@ public final class Reservations {
     boolean letsOthersPass =
         request.isAdmission
             && request.claims.shard() != null
-            && lasting.stream().anyMatch(holder -> holder.arrival < request.arrival && (holder.isFinishing || !request.isScan()));
+            && lasting.stream()
+                .anyMatch(holder ->
+                    holder.arrival < request.arrival && (holder.isFinishing || !request.isScan()));
     if (!letsOthersPass) {
       waiting.add(request, 1);
     }

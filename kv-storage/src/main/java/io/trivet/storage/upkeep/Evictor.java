@@ -365,7 +365,9 @@ public final class Evictor implements ReadRoom {
   /// may be more than the operator allows, as keys may in [#goOn], unless that would delete keys.
   @Override
   public boolean admitsPages(long bytes, boolean isOnHeap) throws StoreException {
-    if (policy.deletes() || bytes > machineLimitBytes() >> COMMAND_SHIFT || (isOnHeap && bytes > memory.collectionBytes() >> COMMAND_SHIFT)) {
+    if (policy.deletes()
+        || bytes > machineLimitBytes() >> COMMAND_SHIFT
+        || (isOnHeap && bytes > memory.collectionBytes() >> COMMAND_SHIFT)) {
       expect(bytes);
       return false;
     }

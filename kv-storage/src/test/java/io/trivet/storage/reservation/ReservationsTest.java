@@ -131,7 +131,11 @@ final class ReservationsTest {
         || !request.isAdmission
         || request.claims.shard() == null
         || requests.subList(0, requests.indexOf(request)).stream()
-            .noneMatch(earlier -> earlier.isFinishing || (earlier.isGranted && earlier.allowsScans && request.claims.shard() == EXCLUSIVE));
+            .noneMatch(earlier ->
+                earlier.isFinishing
+                    || (earlier.isGranted
+                        && earlier.allowsScans
+                        && request.claims.shard() == EXCLUSIVE));
   }
 
   private void check(Claims wanted, Request asker) {

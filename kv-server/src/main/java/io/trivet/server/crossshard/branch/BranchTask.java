@@ -195,7 +195,11 @@ final class BranchTask {
     policy = policy.after(abort, isLasting);
     CommandError refusal = policy.refusal();
     if (refusal != null) {
-      refuse(KeyspaceBranches.rejected(refusal.reply()));
+      if (work.divide()) { // the changes of its earlier commands may be what fills memory
+        startDivided();
+      } else {
+        refuse(KeyspaceBranches.rejected(refusal.reply()));
+      }
       return;
     }
     switch (abort) {
@@ -253,6 +257,7 @@ final class BranchTask {
   }
 
   private void startDivided() {
+    isLasting = false;
     reads.end();
     policy = RetryPolicy.INITIAL;
     branches.services.memoryRoom().await(0, false, _ -> waited(null)); // memory may be full of them

@@ -417,8 +417,8 @@ final class KeyspaceBranch implements DraftBranch {
 
   @Override
   public void markFinishing() {
- holder().markFinishing();
-}
+    holder().markFinishing();
+  }
 
   @Override
   public void markOverdue(int shard) {

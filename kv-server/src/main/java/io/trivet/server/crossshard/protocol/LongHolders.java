@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The attempts that have held reservations on a shard for long while they work, as a large transfer
-/// or the finish of a large draft does (ADR 0126).
+/// The attempts that have held reservations on a shard for long while they work, as a large
+/// transfer or the finish of a large draft does (ADR 0126).
 ///
 /// Threads: the shard's.
 final class LongHolders {

@@ -1,6 +1,5 @@
 package io.trivet.server.crossshard.protocol;
 
-import java.util.stream.IntStream;
 import static io.trivet.raft.agent.SimWorld.MS;
 import static io.trivet.server.crossshard.protocol.SimOperation.append;
 import static io.trivet.server.crossshard.protocol.SimOperation.read;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -213,8 +213,8 @@ final class SimBranch implements LocalBranch {
 
   @Override
   public void markFinishing() {
- check(!isReleased, "finishes after its release");
-}
+    check(!isReleased, "finishes after its release");
+  }
 
   @Override
   public void markOverdue(int shard) {
