@@ -92,7 +92,8 @@ final class Clients implements AutoCloseable {
   /// Loads the library into all shards, and lets the clients call it from then on. Says whether
   /// that was acknowledged.
   boolean loadLibrary() throws InterruptedException {
-    boolean isLoaded = insist(List.of(Call.of(Verb.LOAD, Workload.ACCOUNTS.key(0))), LOAD_TIMEOUT_MS);
+    boolean isLoaded =
+        insist(List.of(Call.of(Verb.LOAD, Workload.ACCOUNTS.key(0))), LOAD_TIMEOUT_MS);
     keys.hasLibrary(isLoaded);
     return isLoaded;
   }
