@@ -305,11 +305,15 @@ final class TestCase implements AutoCloseable {
         || (addsTooMuch() && Replies.isOverLimit(reply));
   }
 
-  /// One transaction may add half of `maxmemory`. Copies of many keys exceed that.
+  /// One transaction may add half of `maxmemory`. Copies of many keys exceed that, and so can the
+  /// result of a sort or a geo search, which is built whole.
   private boolean addsTooMuch() {
-    return scenario.data() == Data.MANY_KEYS
-        && scenario.context().isAtomic()
-        && calls().stream().filter(call -> !call.destinations().isEmpty()).count() > 1;
+    long stores = calls().stream().filter(call -> !call.destinations().isEmpty()).count();
+    return switch (scenario.data()) {
+      case MANY_KEYS -> scenario.context().isAtomic() && stores > 1;
+      case BEYOND_MEMORY -> command.name().matches("sort|geo.*") && stores > 0;
+      default -> false;
+    };
   }
 
   private Wire connect() throws IOException {
