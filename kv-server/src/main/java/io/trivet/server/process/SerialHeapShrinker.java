@@ -11,7 +11,7 @@ final class SerialHeapShrinker {
 
   private static final long MAX_PAUSE_MS = 200;
 
-  /// A burst is over after this time without a full collection.
+  /// A burst is over after this time without growth or a full collection.
   private static final long QUIET_MS = 60_000;
 
   /// Consecutive collections return 0, 10, 40 and 100 percent of the excess.
@@ -32,11 +32,12 @@ final class SerialHeapShrinker {
   /// @param heapBytes the committed size
   /// @param fullCollections of the serial collector, since the start of the JVM
   boolean isDue(long nowMs, long heapBytes, long fullCollections) {
-    if (fullCollections > lastCollections) {
+    boolean hasGrown = heapBytes > Math.max(lastHeapBytes, maxHeapBytes / 2);
+    if (hasGrown || fullCollections > lastCollections) {
       quietSinceMs = nowMs;
-      if (heapBytes > Math.max(lastHeapBytes, maxHeapBytes / 2) && maxHeapBytes <= MAX_HEAP_BYTES) {
-        remainingCollections = COLLECTIONS;
-      }
+    }
+    if (hasGrown && maxHeapBytes <= MAX_HEAP_BYTES) {
+      remainingCollections = COLLECTIONS;
     }
     lastCollections = fullCollections;
     lastHeapBytes = heapBytes;
@@ -46,6 +47,7 @@ final class SerialHeapShrinker {
   /// Records a collection. A long one ends the series, because much of the heap is in use.
   void collected(long pauseMs) {
     lastCollections++;
+    lastHeapBytes = Long.MAX_VALUE; // growth by this collection starts no new series
     remainingCollections = pauseMs > MAX_PAUSE_MS ? 0 : remainingCollections - 1;
   }
 }

@@ -33,6 +33,12 @@ final class SerialHeapShrinkerTest {
   }
 
   @Test
+  void growthByYoungCollectionsCountsToo() {
+    assertThat(shrinker.isDue(100_000, 150 << 20, 0)).isFalse();
+    assertThat(shrinker.isDue(160_000, 150 << 20, 0)).isTrue();
+  }
+
+  @Test
   void longPausesAreAvoided() {
     assertThat(collectionsWithin(600, 200, 300)).isEqualTo(1);
 
