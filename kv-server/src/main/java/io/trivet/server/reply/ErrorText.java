@@ -50,7 +50,7 @@ public enum ErrorText {
   /// Starts with the text of [#OUT_OF_MEMORY], which clients match.
   OVER_MEMORY_LIMIT(
       "OOM command not allowed when used memory > 'maxmemory'. The request is too large for the"
-          + " current memory limit: do not retry it as it is; use less data, or raise the limit."),
+          + " current memory limit: use less data, or raise the limit."),
   TOO_MANY_PAGES(
       "OOM command not allowed when it needs more of a collection in memory than fits at once:"
           + " read or change fewer elements per command, or give the node more memory."),

@@ -158,15 +158,15 @@ final class ServerOptionsTest {
   }
 
   @Test
-  void aValueAboveTheMemoryLimitIsToldNotToRetry() throws IOException {
+  void aValueAboveTheMemoryLimitIsReportedAsTooLarge() throws IOException {
     try (RunningServer node = RunningServer.start(folder, "maxmemory 2mb");
         RedisTalk client = node.talk()) {
       assertThat(client.ask("SET", "key", "v".repeat(3 << 20)))
           .startsWith(OOM)
-          .contains("do not retry");
+          .contains("too large");
       assertThat(client.ask("SETRANGE", "key", "3000000", "v"))
           .startsWith(OOM)
-          .contains("do not retry");
+          .contains("too large");
       assertThat(client.ask("SET", "key", "small")).isEqualTo("OK");
     }
   }

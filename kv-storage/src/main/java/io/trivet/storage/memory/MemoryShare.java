@@ -9,7 +9,7 @@ package io.trivet.storage.memory;
 /// Threads: [#look] is the member's housekeeping, the rest any.
 public final class MemoryShare implements AutoCloseable {
 
-  /// Longer than a write waits for memory.
+  /// Covers the time from the end of a write's wait to its commit.
   private static final long ENLARGED_MS = 30_000;
 
   private final MemoryBudget budget;
@@ -60,6 +60,12 @@ public final class MemoryShare implements AutoCloseable {
     long own = Math.min(Math.min(enlargedBytes, all), machine / 2);
     long equal = Math.min(all, rest) / budget.shares();
     return Math.max(Math.max(own, equal), borrows ? all - ofOthers : 0);
+  }
+
+  /// An equal part of the node's limit. Enlargements of other shares take at most half of it.
+  public long equalBytes(long maxBytes) {
+    return budget.limitBytes(maxBytes, budget.sum(share -> share.collectionBytes))
+        / budget.shares();
   }
 
   /// Raises the limit for a request, so that its largest size does not depend on the number of

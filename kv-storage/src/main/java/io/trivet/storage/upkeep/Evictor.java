@@ -300,7 +300,9 @@ public final class Evictor implements ReadRoom {
     }
     if (hasRoom(bytes, isCollection)) {
       end.accept(null);
-    } else if (bytes > limitBytes() >> (policy.mayDelete(false) ? 0 : COMMAND_SHIFT)
+    } else if (bytes
+            > Math.max(limitBytes(), memory.equalBytes(maxBytes))
+                >> (policy.mayDelete(false) ? 0 : COMMAND_SHIFT)
         || (isCollection && bytes > memory.collectionBytes() >> COMMAND_SHIFT)) {
       end.accept(MemoryFullException.overLimit(bytes));
     } else {
@@ -518,7 +520,9 @@ public final class Evictor implements ReadRoom {
     countBlockedTime(nowMs);
     if (Math.abs(nowMs - lookedMs) >= LOOK_MS) {
       lookedMs = nowMs;
-      memory.expireEnlargement(nowMs);
+      if (!isAwaited()) {
+        memory.expireEnlargement(nowMs);
+      }
       memory.look(usedBytes.getAsLong(), keyspace.heapBytes());
       keyspace.stagingBacklog().memoryLimit(limitBytes());
     }

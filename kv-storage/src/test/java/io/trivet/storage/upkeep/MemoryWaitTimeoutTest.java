@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.memory.MemoryShare;
+import io.trivet.storage.memory.ProcessMemory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +76,38 @@ final class MemoryWaitTimeoutTest {
       step();
     }
     assertThat(evictor.limitBytes()).isEqualTo(MAX_BYTES / 8);
+  }
+
+  @Test
+  void anEnlargementLastsWhileItsWriteWaits() {
+    pinnedBytes = MAX_BYTES;
+    for (int i = 0; i < 3; i++) {
+      budget.share().look(MAX_BYTES / 4, 0);
+    }
+    await("large", MAX_BYTES / 2);
+    while (nowMs < 60_000) {
+      step();
+    }
+    pinnedBytes = 0;
+    step();
+
+    assertThat(ended).containsExactly("large served at 60000");
+  }
+
+  @Test
+  void anotherMembersEnlargementRefusesNoWriteOfHalfAShare() {
+    MemoryBudget small = MemoryBudget.of(64 << 20, 0, 0, ProcessMemory.OWN); // 8 MiB for data
+    MemoryShare other = small.share();
+    Evictor full =
+        new Evictor(
+            node.recovery.keyspace(), () -> 4 << 20, 0, small.share(), () -> {}, () -> true);
+    other.look(6 << 20, 0);
+    other.enlarge(0, 4 << 20, 4 << 20);
+
+    full.await(2 << 20, false, _ -> {});
+
+    assertThat(full.limitBytes()).isEqualTo(2 << 20);
+    assertThat(full.isAwaited()).isTrue();
   }
 
   @Test
