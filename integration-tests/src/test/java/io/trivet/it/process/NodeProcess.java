@@ -116,6 +116,9 @@ public final class NodeProcess implements AutoCloseable {
     List<String> command = command(machineMb * HEAP_PERCENT / 100);
     command.add(command.indexOf("-cp"), "-XX:MaxRAM=" + machineMb + "m");
     command.add(command.indexOf("-cp"), "-XX:+UseSerialGC"); // as Java chooses there
+    command.addAll( // as in the launcher
+        command.indexOf("-cp"),
+        List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
     return command;
   }
 

@@ -103,6 +103,14 @@ final class LauncherTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"-XX:MaxRAM=512m, true", "-XX:MaxRAM=768m, false", "'', false"})
+  void onlyASmallNodeMapsItsClassCacheInPlace(String options, boolean isInPlace) throws Exception {
+    Process launcher =
+        launch(installed("echo \"$*\""), folder.resolve("jdk"), "KV_JAVA_OPTS=" + options);
+    assertThat(output(launcher).contains("-XX:ArchiveRelocationMode=0")).isEqualTo(isInPlace);
+  }
+
+  @ParameterizedTest
   @CsvSource({"LANG=C, LC_TIME=", "LANG=xx_XX.UTF-8, LC_TIME=", "LANG=C.UTF-8, LC_TIME=xx_XX"})
   void javaGetsAUtf8LocaleWhereItWouldHaveAscii(String language, String time) throws Exception {
     Path installed = installed("echo \"$LC_ALL\"");
