@@ -34,6 +34,7 @@ final class Deployment implements AutoCloseable {
 
   private static final int REPLY_TIMEOUT_MS = 120_000;
   private static final int FILLER_BYTES = 20_000;
+  private static final Pattern SHORT_PAUSE = Pattern.compile(" Pause .* [1-4]?\\d?\\d\\.\\d+ms$");
   private static final String LAUNCHER = System.getProperty("trivet.matrix.launcher", "");
 
   private final Server server;
@@ -65,6 +66,7 @@ final class Deployment implements AutoCloseable {
       return List.of("env", "KV_JAVA_OPTS=-XX:MaxRAM=" + NODE_MB + "m", LAUNCHER, "server");
     }
     List<String> command = NodeProcess.smallCommand(NODE_MB);
+    command.add(command.indexOf("-cp"), "-Xlog:gc:stdout:utctime");
     if (server == Server.TLS_AND_PASSWORD) { // only C2 uses the processor's AES instructions
       command.add(command.indexOf("-cp"), "-XX:TieredStopAtLevel=4");
     }
@@ -284,11 +286,11 @@ final class Deployment implements AutoCloseable {
     return memory.peakBytes();
   }
 
-  /// The last lines of each node's log above the level INFO.
+  /// The last lines of each node's log above the level INFO, with GC pauses of 500 ms or more.
   String warnings() {
     List<String> shown = new ArrayList<>();
     for (int node : nodes) {
-      List<String> lines = cluster.log(node).lines().filter(l -> !l.contains(" INFO ")).toList();
+      List<String> lines = cluster.log(node).lines().filter(l -> !l.contains(" INFO ") && !SHORT_PAUSE.matcher(l).find()).toList();
       lines.stream()
           .skip(Math.max(0, lines.size() - 40))
           .forEach(l -> shown.add("n" + node + " " + l));
