@@ -290,7 +290,12 @@ final class Deployment implements AutoCloseable {
   String warnings() {
     List<String> shown = new ArrayList<>();
     for (int node : nodes) {
-      List<String> lines = cluster.log(node).lines().filter(l -> !l.contains(" INFO ") && !SHORT_PAUSE.matcher(l).find()).toList();
+      List<String> lines =
+          cluster
+              .log(node)
+              .lines()
+              .filter(l -> !l.contains(" INFO ") && !SHORT_PAUSE.matcher(l).find())
+              .toList();
       lines.stream()
           .skip(Math.max(0, lines.size() - 40))
           .forEach(l -> shown.add("n" + node + " " + l));

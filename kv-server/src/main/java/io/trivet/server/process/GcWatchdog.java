@@ -1,5 +1,6 @@
 package io.trivet.server.process;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -30,7 +31,9 @@ public final class GcWatchdog {
   static final Set<String> OLD_POOLS = Set.of("Tenured Gen", "G1 Old Gen", "PS Old Gen");
 
   private final SerialHeapShrinker shrinker =
-      new SerialHeapShrinker(Runtime.getRuntime().maxMemory());
+      new SerialHeapShrinker(
+          Runtime.getRuntime().maxMemory(),
+          () -> ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getCpuLoad());
   private long lastMs;
   private long lastPausedMs;
   private long lastFullCollections;

@@ -1,5 +1,7 @@
 package io.trivet.server.process;
 
+import java.util.function.DoubleSupplier;
+
 /// Decides when to shrink a small heap of the serial collector after a burst of large requests.
 /// That collector shrinks only in full collections, which a grown heap rarely needs, so the memory
 /// would stay lost to keys. [MemoryRelease] does the same for G1.
@@ -17,13 +19,20 @@ final class SerialHeapShrinker {
   /// Consecutive collections return 0, 10, 40 and 100 percent of the excess.
   private static final int COLLECTIONS = 4;
 
+  /// On a busier machine the collector would wait for a processor while all threads are stopped.
+  private static final double MAX_CPU_LOAD = 0.5;
+
   private final long maxHeapBytes;
+  private final DoubleSupplier cpuLoad;
+  private int idleSamples;
   private long lastHeapBytes;
   private long lastCollections;
   private long quietSinceMs;
   private int remainingCollections;
 
-  SerialHeapShrinker(long maxHeapBytes) {
+  /// @param cpuLoad of the machine since its last call, from 0 to 1
+  SerialHeapShrinker(long maxHeapBytes, DoubleSupplier cpuLoad) {
+    this.cpuLoad = cpuLoad;
     this.maxHeapBytes = maxHeapBytes;
   }
 
@@ -41,7 +50,9 @@ final class SerialHeapShrinker {
     }
     lastCollections = fullCollections;
     lastHeapBytes = heapBytes;
-    return remainingCollections > 0 && nowMs - quietSinceMs >= QUIET_MS;
+    boolean isWanted = remainingCollections > 0 && nowMs - quietSinceMs >= QUIET_MS;
+    idleSamples = isWanted && cpuLoad.getAsDouble() < MAX_CPU_LOAD ? idleSamples + 1 : 0;
+    return idleSamples > 1; // the first may be an average over hours
   }
 
   /// Records a collection. A long one ends the series, because much of the heap is in use.

@@ -6,7 +6,8 @@ import org.junit.jupiter.api.Test;
 
 /// When a grown heap gets full collections.
 final class SerialHeapShrinkerTest {
-  private SerialHeapShrinker shrinker = new SerialHeapShrinker(200 << 20);
+  private double cpuLoad;
+  private SerialHeapShrinker shrinker = new SerialHeapShrinker(200 << 20, () -> cpuLoad);
   private long nowMs;
   private long collections;
 
@@ -35,14 +36,23 @@ final class SerialHeapShrinkerTest {
   @Test
   void growthByYoungCollectionsCountsToo() {
     assertThat(shrinker.isDue(100_000, 150 << 20, 0)).isFalse();
-    assertThat(shrinker.isDue(160_000, 150 << 20, 0)).isTrue();
+    assertThat(shrinker.isDue(160_000, 150 << 20, 0)).isFalse();
+    assertThat(shrinker.isDue(162_000, 150 << 20, 0)).isTrue();
+  }
+
+  @Test
+  void aBusyMachinePostponesTheCollections() {
+    cpuLoad = 0.9;
+    assertThat(collectionsWithin(600, 200, 50)).isZero();
+    cpuLoad = 0.1;
+    assertThat(collectionsWithin(600, 200, 50)).isEqualTo(4);
   }
 
   @Test
   void longPausesAreAvoided() {
     assertThat(collectionsWithin(600, 200, 300)).isEqualTo(1);
 
-    shrinker = new SerialHeapShrinker(1 << 30);
+    shrinker = new SerialHeapShrinker(1 << 30, () -> 0);
     assertThat(collectionsWithin(600, 1_000, 50)).isZero();
   }
 }
