@@ -1,5 +1,6 @@
 package io.trivet.it.matrix;
 
+import io.trivet.it.matrix.Scenario.Event;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
 import java.io.IOException;
@@ -15,6 +16,8 @@ final class ClientConnection implements AutoCloseable {
       List.of(
           "ACL", "SETUSER", "app", "on", ">secret", "+@all", "%R~*", "~" + KeyNames.PREFIX + "*");
 
+  private static final int LIGHT_REPLY_TIMEOUT_MS = 30_000;
+
   private final Wire wire;
   private final Set<String> invalidated = new HashSet<>();
   private boolean isFlushed;
@@ -22,6 +25,9 @@ final class ClientConnection implements AutoCloseable {
   /// Takes ownership of the wire.
   ClientConnection(Wire wire, Scenario scenario) throws IOException {
     this.wire = wire;
+    if (!scenario.data().isHeavy() && scenario.event() == Event.NONE) {
+      wire.patienceMs(LIGHT_REPLY_TIMEOUT_MS);
+    }
     List<String> setup =
         switch (scenario.client()) {
           case DEFAULT -> List.of("PING");

@@ -143,10 +143,6 @@ final class Deployment implements AutoCloseable {
     }
     if (isCluster) { // or the primaries would return to their nodes during a later case
       cluster.awaitWhole();
-      // The map's leader hears of a new primary by gossip, so later than the status does.
-      Patience.until(
-          cluster::logs,
-          () -> cluster.kv("rebalance @%d --dry-run".formatted(nodes.getFirst())).exitCode() == 0);
       cluster.done("rebalance @%d --yes".formatted(nodes.getFirst()));
     } else { // a single node stores no users
       cluster.served(owner, ClientConnection.CREATE_USER.toArray(String[]::new));

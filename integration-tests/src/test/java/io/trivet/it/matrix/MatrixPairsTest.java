@@ -1,6 +1,5 @@
 package io.trivet.it.matrix;
 
-import io.trivet.it.matrix.Scenario.Data;
 import io.trivet.it.matrix.Scenario.Server;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,12 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Every pair of values of the dimensions, each with a seeded sample of the commands.
 ///
-/// Data beyond a whole node takes minutes, and needs `-Dtrivet.matrix.exhaustive=true`.
 /// `-Dtrivet.matrix.only=REGEX` selects among the names of the scenarios.
 @Tag("matrix")
 final class MatrixPairsTest {
   private static final long SEED = Long.getLong("trivet.matrix.seed", 1);
-  private static final boolean IS_EXHAUSTIVE = Boolean.getBoolean("trivet.matrix.exhaustive");
   private static final Pattern ONLY = Pattern.compile(System.getProperty("trivet.matrix.only", ""));
 
   @TempDir private Path directory;
@@ -60,12 +57,7 @@ final class MatrixPairsTest {
   }
 
   private void run(Server server) throws IOException {
-    List<Scenario> scenarios =
-        Scenarios.pairwise(
-            Scenarios.all().stream()
-                .filter(s -> IS_EXHAUSTIVE || s.data() != Data.BEYOND_NODE)
-                .toList(),
-            SEED);
+    List<Scenario> scenarios = Scenarios.pairwise(SEED);
     SplittableRandom random = new SplittableRandom(SEED + server.ordinal());
     for (boolean isCluster : List.of(true, false)) {
       List<Scenario> own =

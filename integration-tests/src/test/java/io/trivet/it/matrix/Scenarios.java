@@ -47,8 +47,8 @@ final class Scenarios {
 
   /// A covering array of strength two, built greedily: every possible pair of values occurs. Ties
   /// go to scenarios without an event, which are much faster.
-  static List<Scenario> pairwise(List<Scenario> possible, long seed) {
-    List<Scenario> candidates = new ArrayList<>(possible);
+  static List<Scenario> pairwise(long seed) {
+    List<Scenario> candidates = all();
     Collections.shuffle(candidates, new Random(seed));
     candidates.sort(Comparator.comparing(scenario -> scenario.event() != Event.NONE));
     Map<List<Enum<?>>, Integer> numbers = new HashMap<>();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class ScenariosTest {
   @Test
   void fewScenariosCoverEveryPossiblePair() {
-    List<Scenario> chosen = Scenarios.pairwise(Scenarios.all(), 1);
+    List<Scenario> chosen = Scenarios.pairwise(1);
 
     assertThat(pairs(chosen)).isEqualTo(pairs(Scenarios.all()));
     assertThat(chosen).hasSizeLessThan(100);

@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 final class TestCase implements AutoCloseable {
   private static final int FILL_BATCH_ARGUMENTS = 400;
   private static final int IDLE_S = 5_000;
-  private static final int LIGHT_REPLY_TIMEOUT_MS = 30_000;
 
   private final Deployment deployment;
   private final Scenario scenario;
@@ -107,15 +106,7 @@ final class TestCase implements AutoCloseable {
 
   /// Opens the client's connection.
   void open() throws IOException {
-    Wire wire = deployment.connect(scenario.placement());
-    // A SORT with patterns locks the whole keyspace, so it waits for other clients' heavy cases.
-    boolean hasPatterns =
-        command.name().startsWith("sort")
-            && calls().stream().anyMatch(call -> call.has("BY") || call.has("GET"));
-    if (!scenario.data().isHeavy() && scenario.event() == Event.NONE && !hasPatterns) {
-      wire.patienceMs(LIGHT_REPLY_TIMEOUT_MS);
-    }
-    client = new ClientConnection(wire, scenario);
+    client = new ClientConnection(deployment.connect(scenario.placement()), scenario);
     if (scenario.client() == Client.TRACKING) {
       for (String key : Call.keysOf(calls())) {
         client.call(List.of("TYPE", key));
@@ -305,15 +296,11 @@ final class TestCase implements AutoCloseable {
         || (addsTooMuch() && Replies.isOverLimit(reply));
   }
 
-  /// One transaction may add half of `maxmemory`. Copies of many keys exceed that, and so can the
-  /// result of a sort or a geo search, which is built whole.
+  /// One transaction may add half of `maxmemory`. Copies of many keys exceed that.
   private boolean addsTooMuch() {
-    long stores = calls().stream().filter(call -> !call.destinations().isEmpty()).count();
-    return switch (scenario.data()) {
-      case MANY_KEYS -> scenario.context().isAtomic() && stores > 1;
-      case BEYOND_MEMORY -> command.name().matches("sort|geo.*") && stores > 0;
-      default -> false;
-    };
+    return scenario.data() == Data.MANY_KEYS
+        && scenario.context().isAtomic()
+        && calls().stream().filter(call -> !call.destinations().isEmpty()).count() > 1;
   }
 
   private Wire connect() throws IOException {

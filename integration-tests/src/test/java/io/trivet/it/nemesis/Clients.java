@@ -22,10 +22,6 @@ final class Clients implements AutoCloseable {
   private static final long ENDS_WITHIN_MS = 30_000;
   private static final long INSISTS_FOR_MS = 60_000;
 
-  /// FUNCTION LOAD is a transaction on all shards, which are cold and under load. An abandoned one
-  /// still runs, so early retries would queue behind each other.
-  private static final int LOAD_TIMEOUT_MS = 20_000;
-
   /// Gives the key groups hash tags, so that no transaction spans shards.
   private static final boolean IS_TAGGED = Boolean.getBoolean("trivet.nemesis.tagged");
 
@@ -92,19 +88,18 @@ final class Clients implements AutoCloseable {
   /// Loads the library into all shards, and lets the clients call it from then on. Says whether
   /// that was acknowledged.
   boolean loadLibrary() throws InterruptedException {
-    boolean isLoaded =
-        insist(List.of(Call.of(Verb.LOAD, Workload.ACCOUNTS.key(0))), LOAD_TIMEOUT_MS);
+    boolean isLoaded = insist(List.of(Call.of(Verb.LOAD, Workload.ACCOUNTS.key(0))));
     keys.hasLibrary(isLoaded);
     return isLoaded;
   }
 
   /// Reads all lists once more, up to one that nobody answers. Says whether all were read.
   boolean readAll() throws InterruptedException {
-    return insist(keys.lastReads(), PATIENCE_MS);
+    return insist(keys.lastReads());
   }
 
-  private boolean insist(List<Call> calls, int timeoutMs) throws InterruptedException {
-    LoggedClient client = client(0, timeoutMs);
+  private boolean insist(List<Call> calls) throws InterruptedException {
+    LoggedClient client = client(0, PATIENCE_MS);
     boolean[] isDone = {false};
     Thread.ofPlatform()
         .name("insisting")
