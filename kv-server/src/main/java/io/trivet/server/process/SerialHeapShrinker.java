@@ -30,7 +30,7 @@ final class SerialHeapShrinker {
   private long quietSinceMs;
   private int remainingCollections;
 
-  /// @param cpuLoad of the machine since its last call, from 0 to 1
+  /// @param cpuLoad of the machine since its last call, from 0 to 1; negative if unknown
   SerialHeapShrinker(long maxHeapBytes, DoubleSupplier cpuLoad) {
     this.cpuLoad = cpuLoad;
     this.maxHeapBytes = maxHeapBytes;
@@ -51,8 +51,13 @@ final class SerialHeapShrinker {
     lastCollections = fullCollections;
     lastHeapBytes = heapBytes;
     boolean isWanted = remainingCollections > 0 && nowMs - quietSinceMs >= QUIET_MS;
-    idleSamples = isWanted && cpuLoad.getAsDouble() < MAX_CPU_LOAD ? idleSamples + 1 : 0;
+    idleSamples = isWanted && isMachineIdle() ? idleSamples + 1 : 0;
     return idleSamples > 1; // the first may be an average over hours
+  }
+
+  private boolean isMachineIdle() {
+    double load = cpuLoad.getAsDouble();
+    return load >= 0 && load < MAX_CPU_LOAD;
   }
 
   /// Records a collection. A long one ends the series, because much of the heap is in use.

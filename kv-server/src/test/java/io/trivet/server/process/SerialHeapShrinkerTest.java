@@ -44,6 +44,8 @@ final class SerialHeapShrinkerTest {
   void aBusyMachinePostponesTheCollections() {
     cpuLoad = 0.9;
     assertThat(collectionsWithin(600, 200, 50)).isZero();
+    cpuLoad = -1;
+    assertThat(collectionsWithin(600, 200, 50)).as("the load is unknown").isZero();
     cpuLoad = 0.1;
     assertThat(collectionsWithin(600, 200, 50)).isEqualTo(4);
   }
