@@ -298,9 +298,10 @@ final class Participation {
   private void finish(List<LogPosition> dependencies, Consumer<LogPosition> finished) {
     enter(State.FINISHING);
     markOverdue(LocalBranch.NOT_OVERDUE);
-    if (branch.isPartlyApplied()) { // its age is the time without progress
+    if (branch.isPartlyApplied()) {
       hasBatches = true;
       branch.markFinishing();
+      // Its age is the time without progress.
       preparedAtMs = Math.max(0, context.environment.wallMs().getAsLong());
     }
     context.append(
