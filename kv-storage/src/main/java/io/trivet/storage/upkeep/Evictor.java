@@ -300,15 +300,19 @@ public final class Evictor implements ReadRoom {
     }
     if (hasRoom(bytes, isCollection)) {
       end.accept(null);
-    } else if (bytes
-            > Math.max(limitBytes(), memory.equalBytes(maxBytes))
-                >> (policy.mayDelete(false) ? 0 : COMMAND_SHIFT)
+    } else if (bytes > maxWriteBytes()
         || (isCollection && bytes > memory.collectionBytes() >> COMMAND_SHIFT)) {
       end.accept(MemoryFullException.overLimit(bytes));
     } else {
       waits.add(new MemoryWaits.Wait(bytes, isCollection, Kind.WRITE, end));
       memoryIsShort.run();
     }
+  }
+
+  /// The largest write that may wait for room. Another member's enlargement does not lower it.
+  private long maxWriteBytes() {
+    long share = Math.max(limitBytes(), memory.equalBytes(maxBytes));
+    return policy.mayDelete(false) ? share : share >> COMMAND_SHIFT;
   }
 
   @Override
