@@ -57,6 +57,33 @@ final class MapLeadershipTest {
   }
 
   @Test
+  void requestIsNotRefusedForAnOutageThatHasEnded() throws IOException {
+    run(
+        4,
+        () -> {
+          cluster.repairAfterMs = Long.MAX_VALUE;
+          for (int extraMs = 0; extraMs < 1_000; extraMs += 300) {
+            SimMachine leader = cluster.awake(cluster.keepers.leader()).machine;
+            NodeId member =
+                map().shard(1).members().stream()
+                    .filter(id -> !id.equals(leader.id))
+                    .findFirst()
+                    .orElseThrow();
+            SimMachine down = cluster.awake(member).machine;
+            cluster.machines.stop(down, down::killed);
+            simulation.pass((5_000 + extraMs) * MS);
+            assertThat(ask(leader.index + 1, "PLAN REBALANCE").text()).contains("is down");
+
+            cluster.machines.start(down);
+            await(_ -> cluster.groups.stream().allMatch(group -> group.quorum.newest().inSync().size() == 2));
+            simulation.pass(300 * MS);
+
+            assertThat(ask(leader.index + 1, "PLAN REBALANCE").text()).contains("result:");
+          }
+        });
+  }
+
+  @Test
   void leaderIsDrainedAndRemoved() throws IOException {
     run(
         4,

@@ -63,12 +63,22 @@ final class LeaderLoop {
   /// A request that is not answered yet.
   ///
   /// @param isChecked whether the node that it adds has been reached
+  /// @param hasFreshReports whether all nodes have been polled for it
   private record Waiting(
       ChangeRequest request,
       String user,
       Consumer<ChangeReply> answered,
       long deadlineNs,
-      boolean isChecked) {}
+      boolean isChecked,
+      boolean hasFreshReports) {
+    Waiting checked() {
+      return new Waiting(request, user, answered, deadlineNs, true, hasFreshReports);
+    }
+
+    Waiting withFreshReports() {
+      return new Waiting(request, user, answered, deadlineNs, isChecked, true);
+    }
+  }
 
   private final ClusterTable table;
   private final MapQuorum quorum;
@@ -225,7 +235,7 @@ final class LeaderLoop {
 
   /// Plans a request, and commits it unless it is a dry run.
   void submit(ChangeRequest request, String user, Consumer<ChangeReply> answered) {
-    enqueue(new Waiting(request, user, answered, thread.nowNs() + PATIENCE_NS, false));
+    enqueue(new Waiting(request, user, answered, thread.nowNs() + PATIENCE_NS, false, false));
     serveWaiting();
   }
 
@@ -253,7 +263,9 @@ final class LeaderLoop {
     ChangeRequest request = asked.request();
     PlanResult plan = plan(asked, map);
     NodeOffer offer = request.offer();
-    if (!(plan instanceof PlanResult.Accepted accepted)) {
+    if (plan instanceof PlanResult.Refused && !asked.hasFreshReports()) {
+      pollAndRetry(asked, map);
+    } else if (!(plan instanceof PlanResult.Accepted accepted)) {
       asked.answered().accept(ReplyText.of(request, map, plan, false));
     } else if (offer != null && map.node(offer.id()) == null && !asked.isChecked()) {
       check(asked, offer);
@@ -270,6 +282,17 @@ final class LeaderLoop {
     }
   }
 
+  /// Reports can be a round old, so the operator may already have seen an outage end.
+  private void pollAndRetry(Waiting asked, ClusterMap map) {
+    poll(map, true, thread.nowNs());
+    thread.after(
+        TICK_NS,
+        () -> {
+          enqueue(asked.withFreshReports());
+          serveWaiting();
+        });
+  }
+
   private PlanResult plan(Waiting asked, ClusterMap map) {
     try {
       return asked
@@ -282,14 +305,12 @@ final class LeaderLoop {
   }
 
   private void check(Waiting asked, NodeOffer offer) {
-    Waiting checked =
-        new Waiting(asked.request(), asked.user(), asked.answered(), asked.deadlineNs(), true);
     local.check(
         offer,
         objection ->
             thread.execute(() -> {
               if (objection == null) {
-                enqueue(checked);
+                enqueue(asked.checked());
                 serveWaiting();
               } else {
                 asked.answered().accept(new ChangeReply(Kind.REFUSED, objection));
