@@ -12,13 +12,16 @@ import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Plans the [PatternSteps] of SORT with BY or GET. It reserves all shards instead of the keys that
-/// the patterns lead to, which can be millions.
+/// Plans the [PatternSteps] of SORT with BY or GET. It reserves the keys that the patterns lead to,
+/// and escalates to whole shards if they are many.
 final class PatternReads {
   private static final List<Claim> WHOLE_SHARD = List.of(new Claim.Shard(false));
 
+  private static final int MAX_KEY_CLAIMS = 1_024;
+
   private final Planner planner;
   private final Call call;
+  private long reads;
 
   PatternReads(Planner planner, Call call) {
     this.planner = planner;
@@ -28,7 +31,9 @@ final class PatternReads {
   Plan plan(ShardStrategy.BorrowByPatterns strategy) {
     if (planner.ranges().shards().size() == 1) {
       int shard = planner.ranges().ownerOf(0);
-      return Planner.only(Planner.run(shard, Planner.claims(call, planner.home()), call));
+      List<Claim> claims = new ArrayList<>(WHOLE_SHARD);
+      claims.addAll(Planner.claims(call, planner.home()));
+      return Planner.only(Planner.run(shard, claims, call));
     }
     return plan(strategy.steps().apply(call));
   }
@@ -36,19 +41,24 @@ final class PatternReads {
   private Plan plan(PatternSteps steps) {
     return switch (steps) {
       case PatternSteps.Done(Reply reply) -> new Plan.Done(reply);
-      case PatternSteps.Read(List<Request> commands, var next) ->
-          new Plan.Round(
+      case PatternSteps.Read(List<Request> commands, var next) -> {
+        reads += commands.size();
+        yield new Plan.Round(
               commands.stream().map(this::read).toList(),
               false,
               results -> plan(next.apply(results.stream().map(Plan.Result::reply).toList())));
+      }
       case PatternSteps.Store(Bytes target, List<Bytes> elements) ->
           elements.isEmpty() ? delete(target) : store(target, elements);
     };
   }
 
   private Plan.Part read(Request command) {
+    Bytes key = command.word(1);
+    List<Claim> claims =
+        reads > MAX_KEY_CLAIMS ? WHOLE_SHARD : List.of(new Claim.Key(call.databaseIndex(), key, false));
     return new Plan.Part(
-        planner.ranges().shardOf(command.word(1)), WHOLE_SHARD, step -> run(step, command));
+        planner.ranges().shardOf(key), claims, step -> run(step, command));
   }
 
   private int run(StepBuilder step, Request command) {

@@ -49,10 +49,6 @@ final class Planner {
       return List.of(new Claim.Shard(spec.has(CommandFlag.WRITE)));
     }
     List<Claim> claims = new ArrayList<>();
-    if (spec.strategy() instanceof ShardStrategy.BorrowByPatterns patterns
-        && patterns.hasPatterns().test(call)) {
-      claims.add(new Claim.Shard(false));
-    }
     UsedKey.of(call, home.databases()).forEach(key -> claims.add(key.claim()));
     return claims;
   }

@@ -304,10 +304,11 @@ final class ChunkingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"FLUSHDB", "SWAPDB 0 1", "MSET {b}other 0 {c}new 0", "SORT {c}few BY w*"})
+  @ValueSource(strings = {"FLUSHDB", "SWAPDB 0 1", "MSET {b}other 0 {c}new 0", "SORT {c}many BY w* LIMIT 0 2"})
   void aRequestThatWaitsForATransferHoldsUpNoOtherKey(String command) {
     try (ThreeShards cluster = cluster()) {
       cluster.local("RPUSH {a}list" + repeat(0, 600, " %d"));
+      cluster.local("RPUSH {c}many other m40" + repeat(0, 1100, " z%d"));
       ThreeShards.Started rename = longTransfer(cluster, "RENAME {a}list {c}new");
       ThreeShards.Started waiting = cluster.start(1, command);
       NodeClient local = cluster.shard(3).node.connect();
@@ -329,6 +330,23 @@ final class ChunkingTest {
       assertThat(rename.text()).isEqualTo("+OK");
       assertThat(waiting.text()).isIn("+OK", "m40 other");
       assertThat(local.take()).isEqualTo("+OK\r\n");
+    }
+  }
+
+  @Test
+  void aSmallSortWithPatternsDoesNotWaitForATransfer() {
+    try (ThreeShards cluster = cluster()) {
+      cluster.local("RPUSH {a}list" + repeat(0, 600, " %d"));
+      ThreeShards.Started rename = longTransfer(cluster, "RENAME {a}list {c}new");
+
+      ThreeShards.Started sort = cluster.start(1, "SORT {c}few BY w* GET v* STORE {b}sorted");
+      while (sort.answer == null) {
+        slowStep(cluster);
+      }
+
+      assertThat(sort.text()).isEqualTo(":2");
+      assertThat(rename.answer).isNull();
+      cluster.settle();
     }
   }
 
