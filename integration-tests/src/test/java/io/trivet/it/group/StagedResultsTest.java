@@ -79,6 +79,12 @@ final class StagedResultsTest {
         "redis.call('INCR', KEYS[1]) return redis.call('ZDIFFSTORE', KEYS[2], 2, KEYS[2], KEYS[3])";
     assertThat(wire.call("EVAL", script, "3", "{b}runs", "{b}out", "{b}new").text()).isEqualTo(ALL);
     assertThat(call(wire, "GETDEL {b}runs")).isEqualTo("1");
+    assertThat(call(wire, "SORT {b}set ALPHA STORE {b}out")).isEqualTo(ALL);
+    assertThat(call(wire, "SORT {b}set BY {b}weight* STORE {b}out")).isEqualTo(ALL);
+    assertThat(call(wire, "ZUNIONSTORE {b}out 1 {b}set")).isEqualTo(ALL);
+    assertThat(call(wire, "GEORADIUS {b}out -180 -85 100 km STORE {b}out")).isEqualTo(ALL);
+    String sort = "return redis.call('SORT', KEYS[1], 'ALPHA', 'STORE', KEYS[2])";
+    assertThat(wire.call("EVAL", sort, "2", "{b}set", "{b}out").text()).isEqualTo(ALL);
     assertThat(call(wire, "DEL {b}out {b}new {b}tmp")).isEqualTo("2");
     assertThat(call(wire, "DBSIZE")).isEqualTo("1");
   }

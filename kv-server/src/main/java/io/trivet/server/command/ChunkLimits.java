@@ -1,5 +1,6 @@
 package io.trivet.server.command;
 
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.config.MaxMemoryPolicy;
@@ -103,6 +104,11 @@ public record ChunkLimits(long wholeBytes) {
       case ChunkedCommand.Combination combination -> resultBytes(combination, txn) > wholeBytes;
       case ChunkedCommand.Computation _ -> false; // see areExceededByResult
     };
+  }
+
+  /// Whether a command has found no room for a result of more than [#wholeBytes].
+  public boolean areExceededBy(NoRoomException need) {
+    return need.isWorthWaiting() && need.bytes() > wholeBytes;
   }
 
   /// Whether a command that has just run has stored more than [#wholeBytes].

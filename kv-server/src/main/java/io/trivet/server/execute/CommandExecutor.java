@@ -1,5 +1,6 @@
 package io.trivet.server.execute;
 
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.ChunkLimits;
@@ -48,14 +49,22 @@ public final class CommandExecutor {
   /// Executes a single command on keys. It has its own call site because it is the hot path.
   public static Reply execute(OwnedTxn txn, Session session, Call call, @Nullable KeyLocks keys) {
     prepare(txn, session, call, keys);
-    return ((KeyspaceHandler) call.spec().handler()).execute(call, txn);
+    try {
+      return ((KeyspaceHandler) call.spec().handler()).execute(call, txn);
+    } catch (NoRoomException need) {
+      throw resultNeedsChunks(txn, session, call, need) ? RollbackException.forOtherShard() : need;
+    }
   }
 
   /// Executes a command of any kind without blocking: in EXEC, in a script or on a worker.
   public static Reply executeAtOnce(
       OwnedTxn txn, Session session, Call call, @Nullable KeyLocks keys) {
     prepare(txn, session, call, keys);
-    return call.spec().handler().executeAtOnce(call, session, txn);
+    try {
+      return call.spec().handler().executeAtOnce(call, session, txn);
+    } catch (NoRoomException need) {
+      throw resultNeedsChunks(txn, session, call, need) ? RollbackException.forOtherShard() : need;
+    }
   }
 
   /// Executes a command that runs Lua or uses the function libraries.
@@ -180,7 +189,24 @@ public final class CommandExecutor {
             : each -> each.areExceededBy(command, txn);
     return areExceeded.test(limits)
         && (!mayPreventEviction(session, call) || areExceeded.test(limits.asLastResort()))
-        && QueueExecution.isRepeatable(session.transaction())
+        && mayRestart(session);
+  }
+
+  /// The same for a sort or search, whose size shows only when there is no room for its result. A
+  /// cache waits for eviction instead, because it must keep the whole result in memory anyway.
+  private static boolean resultNeedsChunks(
+      OwnedTxn txn, Session session, Call call, NoRoomException need) {
+    ChunkLimits limits = ChunkLimits.of(session.server());
+    return limits != null
+        && limits.areExceededBy(need)
+        && txn.keyspace().allowsFormat4()
+        && ChunkedHandler.describe(call) instanceof ChunkedCommand.Computation
+        && !ChunkLimits.isCache(session.server())
+        && mayRestart(session);
+  }
+
+  private static boolean mayRestart(Session session) {
+    return QueueExecution.isRepeatable(session.transaction())
         && CrossShardRules.mayRestartInOwnShard(session);
   }
 

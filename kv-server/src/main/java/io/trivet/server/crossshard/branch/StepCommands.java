@@ -247,7 +247,7 @@ final class StepCommands {
       requireWithin(limits -> limits.areExceededByResult(command, txn));
       return reply;
     } catch (NoRoomException need) {
-      requireWithin(limits -> need.isWorthWaiting() && need.bytes() > limits.wholeBytes());
+      requireWithin(limits -> limits.areExceededBy(need));
       throw need;
     }
   }
