@@ -524,7 +524,7 @@ public final class Evictor implements ReadRoom {
     countBlockedTime(nowMs);
     if (Math.abs(nowMs - lookedMs) >= LOOK_MS) {
       lookedMs = nowMs;
-      if (!isAwaited()) {
+      if (!isAwaited() || !waits.hasWriteAbove(memory.equalBytes(maxBytes) / WORKING_SET_RATIO)) {
         memory.expireEnlargement(nowMs);
       }
       memory.look(usedBytes.getAsLong(), keyspace.heapBytes());

@@ -92,6 +92,13 @@ final class MemoryWaits {
     return blocked;
   }
 
+  /// Whether a write of more than so many bytes is waiting.
+  boolean hasWriteAbove(long bytes) {
+    synchronized (waits) {
+      return waits.stream().anyMatch(wait -> !wait.isRead() && wait.bytes > bytes);
+    }
+  }
+
   /// Adds to the time for which a wait has been [#blocked].
   void addBlockedTime(Wait wait, long ms) {
     synchronized (waits) {

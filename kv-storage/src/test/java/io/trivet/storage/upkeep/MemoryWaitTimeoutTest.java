@@ -79,6 +79,24 @@ final class MemoryWaitTimeoutTest {
   }
 
   @Test
+  void aSmallWriteThatWaitsDoesNotProlongAnEnlargement() {
+    pinnedBytes = MAX_BYTES / 4;
+    for (int i = 0; i < 3; i++) {
+      budget.share().look(pinnedBytes, 0);
+    }
+    await("large", MAX_BYTES / 2);
+    pinnedBytes = 2 * MAX_BYTES;
+    await("small", 100);
+
+    while (nowMs <= 40_000) {
+      step();
+    }
+
+    assertThat(ended).containsExactly("large served at 0");
+    assertThat(evictor.limitBytes()).isEqualTo(MAX_BYTES / 4);
+  }
+
+  @Test
   void anEnlargementLastsWhileItsWriteWaits() {
     pinnedBytes = MAX_BYTES;
     for (int i = 0; i < 3; i++) {
