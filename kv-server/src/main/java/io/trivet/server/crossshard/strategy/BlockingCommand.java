@@ -145,7 +145,7 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
   @Override
   public void execute(Execution execution) {
     call = newCall();
-    CommandRounds rounds = new CommandRounds(execution, request.caller(), home, new ChunkMode());
+    CommandRounds rounds = new CommandRounds(execution, request.caller(), home, new Escalation());
     rounds.run(
         List.of(Planner.orError(() -> rounds.planner().plan(call))),
         true,

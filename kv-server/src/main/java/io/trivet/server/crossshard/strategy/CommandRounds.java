@@ -26,10 +26,10 @@ final class CommandRounds {
   private final Planner planner;
 
   /// Commands of this caller.
-  CommandRounds(Execution execution, Caller caller, HomeShard home, ChunkMode chunkMode) {
+  CommandRounds(Execution execution, Caller caller, HomeShard home, Escalation escalation) {
     this.execution = execution;
     this.caller = caller;
-    this.planner = new Planner(home, execution.ranges(), chunkMode);
+    this.planner = new Planner(home, execution.ranges(), escalation);
   }
 
   Planner planner() {

@@ -39,7 +39,7 @@ final class CommandTransaction implements CrossShardRequest {
   private final Receipt receipt;
   private final Consumer<Answer> answered;
   private final List<Command> commands = new ArrayList<>();
-  private final ChunkMode chunkMode = new ChunkMode();
+  private final Escalation escalation = new Escalation();
   private final boolean isExec;
   private final boolean hasScript;
   private Reply reply = Reply.NONE;
@@ -119,7 +119,7 @@ final class CommandTransaction implements CrossShardRequest {
     if (refusal instanceof Outcome.TooLarge
         && !isBatch()
         && home.chunkLimits().get() != null
-        && chunkMode.turnOn()) {
+        && escalation.switchToChunks()) {
       return true;
     }
     return hasScript
@@ -177,7 +177,7 @@ final class CommandTransaction implements CrossShardRequest {
 
     Attempt(Execution execution) {
       this.execution = execution;
-      this.rounds = new CommandRounds(execution, request.caller(), home, chunkMode);
+      this.rounds = new CommandRounds(execution, request.caller(), home, escalation);
     }
 
     void advance() {
@@ -188,7 +188,7 @@ final class CommandTransaction implements CrossShardRequest {
       } else if (rest.getFirst().isScript()) {
         Call call = Objects.requireNonNull(rest.getFirst().call());
         ScriptRounds ofScript =
-            new ScriptRounds(execution, request.caller(), home, chunkMode, rest.size() == 1);
+            new ScriptRounds(execution, request.caller(), home, escalation, rest.size() == 1);
         scripts.start(ofScript, call, this::addOfScript, this::rollBack);
       } else {
         List<Plan> plans = rest.stream().takeWhile(c -> !c.isScript()).map(this::plan).toList();

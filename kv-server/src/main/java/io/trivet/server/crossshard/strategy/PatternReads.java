@@ -17,15 +17,14 @@ import java.util.List;
 final class PatternReads {
   private static final List<Claim> WHOLE_SHARD = List.of(new Claim.Shard(false));
 
-  private static final int MAX_KEY_CLAIMS = 1_024;
-
   private final Planner planner;
   private final Call call;
-  private long reads;
+  private final Escalation escalation;
 
-  PatternReads(Planner planner, Call call) {
+  PatternReads(Planner planner, Call call, Escalation escalation) {
     this.planner = planner;
     this.call = call;
+    this.escalation = escalation;
   }
 
   Plan plan(ShardStrategy.BorrowByPatterns strategy) {
@@ -42,23 +41,22 @@ final class PatternReads {
     return switch (steps) {
       case PatternSteps.Done(Reply reply) -> new Plan.Done(reply);
       case PatternSteps.Read(List<Request> commands, var next) -> {
-        reads += commands.size();
+        boolean areFew = escalation.addPatternKeys(commands.size());
         yield new Plan.Round(
-              commands.stream().map(this::read).toList(),
-              false,
-              results -> plan(next.apply(results.stream().map(Plan.Result::reply).toList())));
+            commands.stream().map(command -> read(command, areFew)).toList(),
+            false,
+            results -> plan(next.apply(results.stream().map(Plan.Result::reply).toList())));
       }
       case PatternSteps.Store(Bytes target, List<Bytes> elements) ->
           elements.isEmpty() ? delete(target) : store(target, elements);
     };
   }
 
-  private Plan.Part read(Request command) {
+  private Plan.Part read(Request command, boolean reservesKey) {
     Bytes key = command.word(1);
     List<Claim> claims =
-        reads > MAX_KEY_CLAIMS ? WHOLE_SHARD : List.of(new Claim.Key(call.databaseIndex(), key, false));
-    return new Plan.Part(
-        planner.ranges().shardOf(key), claims, step -> run(step, command));
+        reservesKey ? List.of(new Claim.Key(call.databaseIndex(), key, false)) : WHOLE_SHARD;
+    return new Plan.Part(planner.ranges().shardOf(key), claims, step -> run(step, command));
   }
 
   private int run(StepBuilder step, Request command) {

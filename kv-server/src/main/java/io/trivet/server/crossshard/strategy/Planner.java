@@ -26,12 +26,12 @@ import java.util.stream.IntStream;
 final class Planner {
   private final HomeShard home;
   private final ShardRanges ranges;
-  private final ChunkMode chunkMode;
+  private final Escalation escalation;
 
-  Planner(HomeShard home, ShardRanges ranges, ChunkMode chunkMode) {
+  Planner(HomeShard home, ShardRanges ranges, Escalation escalation) {
     this.home = home;
     this.ranges = ranges;
-    this.chunkMode = chunkMode;
+    this.escalation = escalation;
   }
 
   HomeShard home() {
@@ -81,9 +81,9 @@ final class Planner {
     return chunked != null ? chunked : planWhole(call);
   }
 
-  /// See [ChunkMode#appliesTo].
+  /// See [Escalation#usesChunks].
   boolean prefersChunks(Call call) {
-    return chunkMode.appliesTo(call);
+    return escalation.usesChunks(call);
   }
 
   /// The plan of a call whose values are not known to be large.
@@ -95,7 +95,7 @@ final class Planner {
       case null -> inOneShard(call);
       case ShardStrategy.Plain plain -> plan(plain, call);
       case ShardStrategy.BorrowByPatterns patterns when patterns.hasPatterns().test(call) ->
-          new PatternReads(this, call).plan(patterns);
+          new PatternReads(this, call, escalation).plan(patterns);
       case ShardStrategy _ when isInOneShard(call) -> inOneShard(call);
       case ShardStrategy.BorrowByPatterns _ -> new Borrowing(this, call).plan();
       case ShardStrategy.EachStream _ -> new StreamReads(this, call).plan();

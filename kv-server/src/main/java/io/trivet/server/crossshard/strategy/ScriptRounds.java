@@ -25,7 +25,7 @@ public final class ScriptRounds {
   private final Execution execution;
   private final Caller client;
   private final HomeShard home;
-  private final ChunkMode chunkMode;
+  private final Escalation escalation;
   private final boolean endsAttempt;
 
   /// @param endsAttempt whether no command of an EXEC follows the script
@@ -33,12 +33,12 @@ public final class ScriptRounds {
       Execution execution,
       Caller client,
       HomeShard home,
-      ChunkMode chunkMode,
+      Escalation escalation,
       boolean endsAttempt) {
     this.execution = execution;
     this.client = client;
     this.home = home;
-    this.chunkMode = chunkMode;
+    this.escalation = escalation;
     this.endsAttempt = endsAttempt;
   }
 
@@ -105,6 +105,6 @@ public final class ScriptRounds {
 
   private CommandRounds rounds(boolean allowsOom) {
     return new CommandRounds(
-        execution, new Caller(client.keepsAccessClock(), true, allowsOom), home, chunkMode);
+        execution, new Caller(client.keepsAccessClock(), true, allowsOom), home, escalation);
   }
 }

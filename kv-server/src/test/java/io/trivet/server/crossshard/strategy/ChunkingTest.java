@@ -304,7 +304,13 @@ final class ChunkingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"FLUSHDB", "SWAPDB 0 1", "MSET {b}other 0 {c}new 0", "SORT {c}many BY w* LIMIT 0 2"})
+  @ValueSource(
+      strings = {
+        "FLUSHDB",
+        "SWAPDB 0 1",
+        "MSET {b}other 0 {c}new 0",
+        "SORT {c}many BY w* LIMIT 0 2"
+      })
   void aRequestThatWaitsForATransferHoldsUpNoOtherKey(String command) {
     try (ThreeShards cluster = cluster()) {
       cluster.local("RPUSH {a}list" + repeat(0, 600, " %d"));

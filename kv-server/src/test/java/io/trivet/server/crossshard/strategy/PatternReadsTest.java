@@ -2,6 +2,7 @@ package io.trivet.server.crossshard.strategy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.crossshard.protocol.Claim;
 import io.trivet.server.crossshard.protocol.Step;
 import io.trivet.server.crossshard.protocol.TransactionMessage;
 import java.util.List;
@@ -28,6 +29,32 @@ final class PatternReadsTest {
       assertThat(first.text()).isEqualTo("b c a");
       assertThat(second.text()).isEqualTo("5 $-1 $-1");
       assertThat(stored.text()).isEqualTo(":3");
+    }
+  }
+
+  @Test
+  void theSortsOfOneRequestShareTheLimitOnReservedKeys() {
+    try (ThreeShards cluster = new ThreeShards()) {
+      cluster.local(
+          "RPUSH users"
+              + IntStream.range(0, 600).mapToObj(i -> " " + i).collect(Collectors.joining()));
+      cluster.sent.clear();
+
+      var exec =
+          cluster.exec(1, List.of(), "SORT users BY a:* LIMIT 0 1", "SORT users BY b:* LIMIT 1 1");
+      cluster.settle();
+
+      assertThat(exec.text()).isEqualTo("0 1");
+      List<String> reserved =
+          cluster.sent.stream()
+              .filter(TransactionMessage.Execute.class::isInstance)
+              .flatMap(each -> ((TransactionMessage.Execute) each).step().claims().stream())
+              .map(claim -> claim instanceof Claim.Key key ? key.key().toString() : "shard")
+              .toList();
+      assertThat(reserved)
+          .contains("shard")
+          .anyMatch(key -> key.startsWith("a:"))
+          .noneMatch(key -> key.startsWith("b:"));
     }
   }
 
