@@ -1,12 +1,12 @@
 package io.trivet.server.command;
 
-import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.config.MaxMemoryPolicy;
 import io.trivet.server.config.MemoryOptions;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ServerAccess;
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.txn.ChunkReader;
 import io.trivet.storage.txn.ColdPages;

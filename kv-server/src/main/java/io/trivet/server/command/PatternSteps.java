@@ -6,8 +6,8 @@ import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.function.Function;
 
-/// What remains to be done across shards for a call whose patterns lead to keys. A key
-/// that has been read stays unchanged until the call ends.
+/// What remains to be done across shards for a call whose patterns lead to keys. A key that has
+/// been read stays unchanged until the call ends.
 public sealed interface PatternSteps {
   /// Runs commands that each read the key in their first argument.
   ///

@@ -1,6 +1,5 @@
 package io.trivet.server.execute;
 
-import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.ChunkLimits;
@@ -19,6 +18,7 @@ import io.trivet.server.command.ScriptRunner;
 import io.trivet.server.command.ScriptScope;
 import io.trivet.server.command.ServerHandler;
 import io.trivet.server.command.SessionHandler;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.reply.Reply;
@@ -28,6 +28,8 @@ import io.trivet.server.script.Script;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Session;
 import io.trivet.server.tracking.Tracker;
+import io.trivet.server.view.ServerAccess;
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ScanLimitException;
 import io.trivet.storage.value.Bytes;
@@ -192,16 +194,23 @@ public final class CommandExecutor {
         && mayRestart(session);
   }
 
-  /// The same for a sort or search, whose size shows only when there is no room for its result. A
-  /// cache waits for eviction instead, because it must keep the whole result in memory anyway.
+  /// The same for a sort or search, whose result has turned out too large to wait for room. A cache
+  /// would have to keep it in memory anyway, and a restarted script cannot use all keys through a
+  /// shard port.
   private static boolean resultNeedsChunks(
       OwnedTxn txn, Session session, Call call, NoRoomException need) {
-    ChunkLimits limits = ChunkLimits.of(session.server());
+    ServerAccess server = session.server();
+    ChunkLimits limits = ChunkLimits.of(server);
+    boolean isShardScript =
+        call.script() != null && server.cluster() != null && !CrossShardRules.applyTo(session);
     return limits != null
         && limits.areExceededBy(need)
+        && !need.endsTransaction()
+        && need.bytes() > server.storage().collectionLimitBytes() / 2
         && txn.keyspace().allowsFormat4()
         && ChunkedHandler.describe(call) instanceof ChunkedCommand.Computation
-        && !ChunkLimits.isCache(session.server())
+        && !ChunkLimits.isCache(server)
+        && !(isShardScript && ShardStrategy.usesAllShards(call.spec(), call.request()))
         && mayRestart(session);
   }
 

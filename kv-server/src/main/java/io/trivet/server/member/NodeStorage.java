@@ -94,6 +94,11 @@ final class NodeStorage implements StorageFacts {
   }
 
   @Override
+  public long collectionLimitBytes() {
+    return Math.min(keyspaceLimitBytes(), storage.evictor().collectionLimitBytes());
+  }
+
+  @Override
   public boolean isMemoryFull() {
     return storage.evictor().isFull();
   }

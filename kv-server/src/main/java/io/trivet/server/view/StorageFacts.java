@@ -45,6 +45,11 @@ public interface StorageFacts {
     return keyspaceLimitBytes();
   }
 
+  /// How much of [#keyspaceLimitBytes] collections on the heap may take.
+  default long collectionLimitBytes() {
+    return keyspaceLimitBytes();
+  }
+
   /// Whether commands that need memory are refused. Cheap: asked for each command.
   boolean isMemoryFull();
 

@@ -75,7 +75,9 @@ final class MapLeadershipTest {
             assertThat(ask(leader.index + 1, "PLAN REBALANCE").text()).contains("is down");
 
             cluster.machines.start(down);
-            await(_ -> cluster.groups.stream().allMatch(group -> group.quorum.newest().inSync().size() == 2));
+            await(_ ->
+                cluster.groups.stream()
+                    .allMatch(group -> group.quorum.newest().inSync().size() == 2));
             simulation.pass(300 * MS);
 
             assertThat(ask(leader.index + 1, "PLAN REBALANCE").text()).contains("result:");
