@@ -42,7 +42,7 @@ public sealed interface ShardStrategy {
   record Compose(Function<Call, Composition> steps) implements ShardStrategy {}
 
   /// Like [Plain#BORROW], unless the call also reads keys which the elements of its first key lead
-  /// to. All shards are then reserved whole, and other commands read those keys.
+  /// to. Other commands read those keys.
   ///
   /// @param hasPatterns whether a call reads such keys
   record BorrowByPatterns(Predicate<Call> hasPatterns, Function<Call, PatternSteps> steps)

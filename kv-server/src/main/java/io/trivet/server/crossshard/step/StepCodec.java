@@ -22,9 +22,9 @@ import java.util.List;
 ///  6 RunBorrowing  run | list of bytes
 ///  7 Adopt         bytes
 ///  8 DryRun        run
-///  9 AdvanceClock  microseconds u64
 ///
 ///  From peer version 4 on:
+///  9 AdvanceClock  microseconds u64
 ///  16 Describe     run
 ///  17 Read         database u32 | key bytes | from u64 | to u64 | chunkBytes u32
 ///  18 Probe        database u32 | key bytes | chunk bytes
