@@ -157,14 +157,20 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
   @Override
   public boolean loadHeld(ColdKey key) {
     long overdraftBytes = key.blocks().isEmpty() ? 0 : PrefetchRoom.PAGE_OVERDRAFT_BYTES;
+    return loadHeld(key, new PrefetchRoom(keyspace, overdraftBytes));
+  }
+
+  private boolean loadHeld(ColdKey key, ReadRoom room) {
     try {
-      return loadIfRoom(
-          key,
-          new StoredEntries(
-              store, new Residence(keyspace), new PrefetchRoom(keyspace, overdraftBytes)));
+      return loadIfRoom(key, new StoredEntries(store, new Residence(keyspace), room));
     } catch (StoreException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  @Override
+  public boolean loadFewHeld(ColdKey pages) {
+    return loadHeld(pages, ReadRoom.UNBOUNDED);
   }
 
   /// {@inheritDoc}

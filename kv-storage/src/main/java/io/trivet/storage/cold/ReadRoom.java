@@ -8,7 +8,7 @@ import io.trivet.storage.store.StoreException;
 /// Threads: any.
 public interface ReadRoom {
 
-  /// For reads that cannot be refused: those of a replay.
+  /// For reads that cannot be refused: those of a replay, and the few pages that a walk holds.
   ReadRoom UNBOUNDED =
       new ReadRoom() {
         @Override

@@ -22,6 +22,11 @@ public interface ColdKeys {
     return false;
   }
 
+  /// The same for a few pages, which are loaded even if there is no room.
+  default boolean loadFewHeld(ColdKey pages) {
+    return loadHeld(pages);
+  }
+
   /// Takes stored keys.
   @FunctionalInterface
   interface Visitor {

@@ -1,5 +1,6 @@
 package io.trivet.storage.txn;
 
+import io.trivet.storage.keyspace.ColdKeys;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
@@ -30,6 +31,10 @@ public final class ColdPages {
   /// [#gather] stops at so many cold pages, which is more than an event loop has read for a
   /// command.
   private static final int MOST_GATHERED = 4096;
+
+  /// A lasting transaction that has only read may always hold so much. Other requests can keep
+  /// memory far above `maxmemory` for seconds, and a walk would be refused for that.
+  private static final long GUARANTEED_BYTES = 4 << 20;
 
   private ColdPages() {}
 
@@ -120,19 +125,23 @@ public final class ColdPages {
   /// Has these pages of the key's collection read.
   static void read(KeyspaceTxn txn, Entry entry, CollectionValue value, List<Page> pages) {
     ColdKey missed = new ColdKey(entry.space(), entry.table().slot(), entry.key(), pages);
+    long bytes = pages.stream().mapToLong(Page::bytes).sum();
     if (txn.isLasting()) {
       txn.lookup().checkPageRead();
       txn.lookup().lendSlots();
       long before = value.heapBytes();
+      boolean holdsFew =
+          txn.lookup().addHeldPages(bytes) <= GUARANTEED_BYTES && !txn.frame.hasEffects();
+      ColdKeys store = txn.keyspace().coldKeys();
       try {
-        if (txn.keyspace().coldKeys().loadHeld(missed)) {
+        if (holdsFew ? store.loadFewHeld(missed) : store.loadHeld(missed)) {
           return;
         }
       } finally {
         entry.counted(value.heapBytes() - before);
       }
     }
-    long passingBytes = value.paged() == null ? 0 : pages.stream().mapToLong(Page::bytes).sum();
+    long passingBytes = value.paged() == null ? 0 : bytes;
     ColdKey named =
         txn.isReadOnly() ? missed : txn.changes().transfers().afterRollback(value, missed);
     throw new ColdMissException(List.of(named), passingBytes);

@@ -62,6 +62,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   private long expectedKey;
   private int expectedLength = NO_KEY;
   private @Nullable Runnable pageReadCheck;
+  private long heldPageBytes;
   private @Nullable Redirection scratch;
   private boolean raisesMisses;
   private long hits;
@@ -86,6 +87,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   void forget() {
     expectedLength = NO_KEY;
     pageReadCheck = null;
+    heldPageBytes = 0;
     if (scratch != null) {
       scratch.whenUnused.run();
       scratch = null;
@@ -116,6 +118,12 @@ final class EntryLookup implements Keyspace.ReadCounts {
     if (pageReadCheck != null) {
       pageReadCheck.run();
     }
+  }
+
+  /// Counts pages that the lasting transaction reads, or evicts again; returns what it holds of them.
+  long addHeldPages(long bytes) {
+    heldPageBytes += bytes;
+    return heldPageBytes;
   }
 
   /// Lets a waiting checkpoint into the slots of the lasting transaction, which is about to read

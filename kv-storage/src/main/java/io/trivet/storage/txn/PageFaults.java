@@ -59,6 +59,7 @@ final class PageFaults implements PageReader {
         && (txn.keyspace().excessBytes() > 0
             || !txn.keyspace().hasRoom(AMPLE_RATIO * keptBytes, true))) {
       keptBytes -= kept.element().bytes();
+      var _ = txn.lookup().addHeldPages(-kept.element().bytes());
       pages.evictLeaf(kept.remove());
     }
   }

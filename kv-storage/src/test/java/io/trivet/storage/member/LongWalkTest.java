@@ -1,5 +1,9 @@
 package io.trivet.storage.member;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.txn.ColdPages;
+import io.trivet.storage.value.ListValue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.key.Slot;
@@ -79,6 +83,19 @@ final class LongWalkTest {
       }
       walk.join();
     }
+  }
+
+  @Test
+  void aWalkContinuesWhileOtherRequestsHoldAllMemory() {
+    storage.keyspace().room((_, _) -> false);
+
+    walk(txn -> {
+      ListValue list = txn.view(CollectionType.LIST, LIST);
+      assertThat(list.indexOf(LIST)).isNegative();
+      assertThat(list.residentBytes()).isLessThan(2L * LIMIT_BYTES);
+      assertThatThrownBy(() -> ColdPages.require(txn, list, list.paged().pages()::wantAll))
+          .isInstanceOf(ColdMissException.class);
+    });
   }
 
   private void awaitMemory() {
