@@ -126,15 +126,34 @@ final class LargeImportTest {
   void offlineImportAndScanOfASourceThatCannotDumpThem() throws IOException {
     Path file = Files.write(folder.resolve("dump.rdb"), snapshot(true));
     Run.intoFolder(file, folder.resolve("source"), folder).success();
-    try (Server source = Server.node(folder.resolve("source"), SMALL)) {
+    try (Server opened = Server.node(folder.resolve("source"), SMALL);
+        Server source = opened.withDumpLimit();
+        Server target = node.withDumpLimit()) {
       assertHasAll(source);
       assertThat(source.say("SELECT 2", "DUMP hash")).startsWith("OOM");
 
-      Following run = new Following(source, node, folder);
+      Following run = new Following(source, target, folder);
       assertHasAll(node);
       source.say("SELECT 2", "LSET list 700 changed");
       assertThat(run.cutOver().success()).contains("1 differed").doesNotContain("length only");
       assertThat(node.say("SELECT 2", "LINDEX list 700")).isEqualTo("changed");
+    }
+  }
+
+  @Test
+  @Tag("servers")
+  void scanOfASourceThatDumpsMoreThanItsMemory() throws IOException {
+    Path file = Files.write(folder.resolve("dump.rdb"), snapshot(true));
+    Run.intoFolder(file, folder.resolve("source"), folder).success();
+    try (Server source = Server.node(folder.resolve("source"), SMALL)) {
+      for (String key : List.of("list", "set", "zset", "hash")) {
+        assertThat(source.say("SELECT 2", "EVAL return#redis.call('DUMP',KEYS[1]) 1 " + key))
+            .matches("15\\d{5}");
+      }
+
+      new Following(source, node, folder).cutOver().success();
+
+      assertHasAll(node);
     }
   }
 

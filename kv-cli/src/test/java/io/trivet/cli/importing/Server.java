@@ -120,6 +120,12 @@ final class Server implements AutoCloseable {
     return new Server(port + node * TestCluster.PORTS_PER_NODE + 1 + shard, List.of());
   }
 
+  /// This server behind a [DumpLimitProxy].
+  Server withDumpLimit() throws IOException {
+    DumpLimitProxy proxy = new DumpLimitProxy(port);
+    return new Server(proxy.port(), List.of(proxy));
+  }
+
   RespClient connect() throws IOException {
     return RespClient.connect("127.0.0.1", port, TIMEOUT_MS);
   }

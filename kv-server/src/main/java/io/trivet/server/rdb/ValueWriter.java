@@ -26,10 +26,21 @@ public final class ValueWriter {
   ///
   /// @throws CommandError if it is too large for the heap
   public static @Nullable Bytes dump(Bytes key, KeyspaceTxn txn) {
+    return payload(key, txn, false);
+  }
+
+  /// The same for a command that cannot move to a worker, and so must load all pages at once.
+  public static @Nullable Bytes dumpLoaded(Bytes key, KeyspaceTxn txn) {
+    return payload(key, txn, true);
+  }
+
+  private static @Nullable Bytes payload(Bytes key, KeyspaceTxn txn, boolean loadsWhole) {
     CollectionValue collection = txn.collection(key);
     if (collection != null) {
       Payload.requireRoom(leastBytes(collection));
-      ColdPages.requireWhole(txn, key);
+      if (loadsWhole || collection instanceof StreamValue) {
+        ColdPages.requireWhole(txn, key);
+      }
     }
     if (!txn.touch(key)) {
       return null;

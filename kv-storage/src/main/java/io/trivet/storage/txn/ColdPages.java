@@ -1,8 +1,8 @@
 package io.trivet.storage.txn;
 
-import io.trivet.storage.keyspace.ColdKeys;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.ColdKeys;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.page.Page;
 import io.trivet.storage.page.PageSet;

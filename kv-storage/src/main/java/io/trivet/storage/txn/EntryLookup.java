@@ -120,7 +120,8 @@ final class EntryLookup implements Keyspace.ReadCounts {
     }
   }
 
-  /// Counts pages that the lasting transaction reads, or evicts again; returns what it holds of them.
+  /// Counts pages that the lasting transaction reads, or evicts again; returns what it holds of
+  /// them.
   long addHeldPages(long bytes) {
     heldPageBytes += bytes;
     return heldPageBytes;

@@ -1,16 +1,16 @@
 package io.trivet.storage.member;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.txn.ColdPages;
-import io.trivet.storage.value.ListValue;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.key.Slot;
+import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ListValue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

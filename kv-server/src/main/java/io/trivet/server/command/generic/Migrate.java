@@ -90,7 +90,7 @@ final class Migrate {
     ReplySize size = new ReplySize();
     for (Bytes key :
         new LinkedHashSet<>(call.has(KEYS) ? call.all(KEYS) : List.of(call.get(KEY)))) {
-      Bytes payload = ValueWriter.dump(key, txn);
+      Bytes payload = ValueWriter.dumpLoaded(key, txn);
       if (payload != null) {
         long expiresAtMs = txn.expiresAtMs(key);
         long ttlMs = expiresAtMs == KeyspaceTxn.NEVER ? 0 : Math.max(1, expiresAtMs - txn.nowMs());
