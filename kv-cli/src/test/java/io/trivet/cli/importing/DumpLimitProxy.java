@@ -13,7 +13,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Makes a server refuse a DUMP above 1 MB, as a node does above a tenth of its heap.
+/// Makes a server answer `OOM` to a DUMP above 1 MB, as one does that cannot load the value.
 final class DumpLimitProxy implements Closeable {
   private static final String LIMITED_DUMP =
       """
