@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
       ClusterCancel.class,
       ClusterFailover.class,
       ClusterCall.class,
+      ClusterColocate.class,
       ClusterRecover.class,
       ClusterTransactions.class,
       ClusterUpgradeCheck.class

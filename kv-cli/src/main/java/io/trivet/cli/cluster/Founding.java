@@ -193,7 +193,8 @@ record Founding(List<Founder> founders, ClusterMap map) {
     ClusterMap map;
     try {
       map =
-          new FirstMap(HexFormat.of().formatHex(id), nodes, SharedSettings.of(founders))
+          new FirstMap(
+                  HexFormat.of().formatHex(id), nodes, SharedSettings.withDefaultRules(founders))
               .empty(
                   Objects.requireNonNullElse(shards, nodes.size()),
                   Objects.requireNonNullElse(copies, ClusterMap.DEFAULT_COPIES));

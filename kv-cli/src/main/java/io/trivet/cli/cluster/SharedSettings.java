@@ -3,6 +3,8 @@ package io.trivet.cli.cluster;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.cluster.ConfiguredUsers;
+import io.trivet.server.view.RulesSetting;
+import io.trivet.storage.key.PlacementRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -17,7 +19,21 @@ final class SharedSettings {
   private static final List<String> WORDS =
       List.of("no", "everysec", "always", "primary", "in-sync");
 
+  /// The default prefixes of arq, Bee-Queue, Bull and BullMQ, Celery, Dramatiq, Resque and RQ.
+  private static final PlacementRules DEFAULT_RULES =
+      PlacementRules.initial(
+          List.of("arq:", "bq:*:", "bull:*:", "celery", "dramatiq:", "resque:", "rq:"));
+
   private SharedSettings() {}
+
+  /// The settings of a cluster without data, which gets placement rules for common job libraries.
+  static SortedMap<String, String> withDefaultRules(List<Founder> founders) {
+    SortedMap<String, String> shared = of(founders);
+    if (founders.stream().allMatch(each -> peerVersion(each) >= PeerVersions.WITH_LARGE_REQUESTS)) {
+      shared.put(RulesSetting.NAME, DEFAULT_RULES.toString());
+    }
+    return shared;
+  }
 
   /// What all shards of these nodes begin with, by name.
   static SortedMap<String, String> of(List<Founder> founders) {

@@ -1,6 +1,7 @@
 package io.trivet.cli.doctor;
 
 import io.trivet.cli.node.Amounts;
+import io.trivet.storage.key.PlacementRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +9,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Cross-shard transactions that wait, and the key prefixes that would gain from a hash tag.
+/// Cross-shard transactions that wait, and the key prefixes that would gain from a placement rule.
 final class TransactionChecks {
   /// Longer than a failover takes.
   private static final double STUCK_SECONDS = 10;
@@ -40,11 +41,18 @@ final class TransactionChecks {
                     "hash tags",
                     "%d transactions in the last two minutes used keys of several shards that start with %s"
                         .formatted(requests, prefix),
-                    "They are faster with a hash tag, as in %s, if the keys of each tag fit on one shard."
-                        .formatted(prefix.replaceFirst("([^:]+):+$", "{$1}:"))));
+                    remedy(prefix, nodes.getFirst())));
           }
         });
     return found;
+  }
+
+  private static String remedy(String prefix, Patient node) {
+    return PlacementRules.isValid(prefix)
+        ? "If those keys fit on one shard, keep them together: kv cluster colocate %s '%s'"
+            .formatted(node.place(), prefix)
+        : "They are faster with a hash tag, as in %s, if the keys of each tag fit on one shard."
+            .formatted(prefix.replaceFirst("([^:]+):+$", "{$1}:"));
   }
 
   private static Map<String, Long> requestsByPrefix(List<Patient> nodes) {

@@ -109,7 +109,10 @@ final class Target implements Closeable {
   /// The mode and the databases are part of it, lest a merge be resumed as an import that owns all
   /// keys.
   Bookmark bookmark(String source, int part) {
-    return new Bookmark(source + (isShared() ? "+merge" : "") + map.id(), part);
+    // Under other placement rules, a shard's position would stand for other keys.
+    int changes = shards.rules().changes();
+    String rules = changes == 0 ? "" : "+rules" + changes;
+    return new Bookmark(source + (isShared() ? "+merge" : "") + map.id() + rules, part);
   }
 
   /// One that is closed with this.

@@ -16,6 +16,8 @@ import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MapText;
 import io.trivet.raft.map.Move;
 import io.trivet.raft.map.Operation;
+import io.trivet.server.view.RulesSetting;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -60,6 +62,7 @@ public final class Shards {
   private final int databases;
   private final long mostRequestBytes;
   private final String evictionPolicy;
+  private final PlacementRules rules;
 
   private Shards(ClientPort entry, RespClient client) throws IOException {
     RespValue pong = client.call("PING");
@@ -75,8 +78,11 @@ public final class Shards {
     Login login = entry.login().forAddressesOf(() -> new NodeInfo(info, ""));
     isCluster = "1".equals(info.get("cluster_enabled"));
     if (isCluster) {
-      readMap(map(client), login);
+      ClusterMap map = map(client);
+      rules = RulesSetting.of(map);
+      readMap(map, login);
     } else {
+      rules = PlacementRules.NONE;
       List<Way> members = members(client.call("CLUSTER", "SLOTS"));
       // Two groups that are set up alike differ in nothing but their processes.
       boolean isAmongThem = members.stream().anyMatch(way -> runs(way, info.get("run_id")));
@@ -110,13 +116,18 @@ public final class Shards {
 
   /// The one that has a key.
   public int of(Bytes key) {
-    return ways.size() == 1 ? 0 : shardOfSlot[Slot.of(key.array())];
+    return ways.size() == 1 ? 0 : shardOfSlot[rules.slotOf(key)];
+  }
+
+  /// The placement rules by which [#of] divides the keys.
+  public PlacementRules rules() {
+    return rules;
   }
 
   /// A hash tag that puts a key into a shard.
   public int tag(int shard) {
     int tag = 0;
-    while (of(Bytes.utf8(Integer.toString(tag))) != shard) {
+    while (of(Bytes.utf8("{" + tag + "}")) != shard) {
       tag++;
     }
     return tag;

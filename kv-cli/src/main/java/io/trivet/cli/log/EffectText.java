@@ -57,6 +57,7 @@ record EffectText(int maxValueBytes) {
       case EffectRecord.AssignSpace e ->
           "database %d begins anew as space %d".formatted(e.database(), e.space());
       case EffectRecord.KeepSlots e -> "keep only slots " + e.slots() + cause(e.split());
+      case EffectRecord.SetRules e -> "placement rules " + e.text();
       case EffectRecord.DependsOn e ->
           "depends on shard %d, epoch %d, sequence %d"
               .formatted(e.shard(), e.epoch(), e.sequence());

@@ -218,6 +218,13 @@ public final class GroupAgent {
     release(current -> current.handOver(to, done), done);
   }
 
+  /// Gives this node's epoch up in favour of itself, as [#handOver] does for a standby.
+  ///
+  /// @param done told once
+  public void renewEpoch(Consumer<HandOver> done) {
+    release(current -> current.renew(done), done);
+  }
+
   /// Gives this node's epoch up and transfers the pending child's slots (E10). The caller may take
   /// its intake up again only if the answer is [HandOver#REFUSED]. After [HandOver#UNDECIDED] the
   /// next configuration shows whether the split happened, and the clones must be kept until then.

@@ -181,6 +181,13 @@ final class Reign {
     }
   }
 
+  /// Gives the epoch up, with this node as the successor.
+  ///
+  /// @param done told once
+  void renew(Consumer<HandOver> done) {
+    var _ = release(true, told -> petitions.release(world.self().node(), told), done);
+  }
+
   /// Gives the epoch up, and with it the slots of a child whose clones hold everything (E10).
   ///
   /// @param done told once

@@ -12,8 +12,10 @@ import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.HexId;
 import io.trivet.server.view.MapAccess;
 import io.trivet.server.view.NodeLinkFacts;
+import io.trivet.server.view.RulesSetting;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.server.view.ShardMember;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -271,11 +273,22 @@ public final class ClusterTable {
     if (map != null) {
       List<ShardFacts> shards = new ArrayList<>(map.shards().size());
       owning.addAll(primaries.keySet());
+      PlacementRules rules = rules(map);
       for (MapShard shard : ShardLayout.owners(map, owning)) {
-        shards.add(facts(map, map.isElastic() ? withCommittedMembers(map, shard) : shard));
+        shards.add(facts(map, map.isElastic() ? withCommittedMembers(map, shard) : shard, rules));
       }
       facts = new ClusterFacts(map, shards, words.keySet());
     }
+  }
+
+  @GuardedBy("this")
+  private PlacementRules rules(ClusterMap map) {
+    return words.values().stream()
+        .map(Word::served)
+        .filter(served -> !served.tenures().isEmpty())
+        .map(Served::rules)
+        .reduce(PlacementRules::orNewer)
+        .orElseGet(() -> RulesSetting.of(map));
   }
 
   @GuardedBy("this")
@@ -291,7 +304,7 @@ public final class ClusterTable {
   }
 
   @GuardedBy("this")
-  private ShardFacts facts(ClusterMap map, MapShard shard) {
+  private ShardFacts facts(ClusterMap map, MapShard shard, PlacementRules rules) {
     Primary newest = primaries.get(shard.number());
     boolean isGone = newest == null || (map.isElastic() && !shard.isCopy(newest.node()));
     MapNode last = newest == null || isGone ? null : map.node(newest.node());
@@ -320,7 +333,8 @@ public final class ClusterTable {
         readable,
         newest != null && last != null && serves(shard.number(), newest),
         isReported,
-        unservedSinceNs(shard.number()));
+        unservedSinceNs(shard.number()),
+        rules);
   }
 
   /// Since when a shard is not served, if it is not now.

@@ -3,6 +3,7 @@ package io.trivet.server.cluster;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
+import io.trivet.storage.key.PlacementRules;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// | `hello FORMAT CLUSTER NODE` | who connected | first, once |
 /// | `want 1-2` | the other one | at once, with its peer versions. A node of version 1 does not say it, and takes it for `want` |
 /// | `versions 1-2` | who connected | after that, with its own: both go on in the highest that they share |
-/// | `state VERSION SHARD:EPOCH... SHARD... ^SHARD... +SHARD... !SHARD:EPOCH... ?NODE... @HOST:PORT` | who connected | at once, at each change, and each second |
+/// | `state VERSION SHARD:EPOCH... SHARD... ^SHARD... +SHARD... !SHARD:EPOCH... ?NODE... @HOST:PORT =RULES` | who connected | at once, at each change, and each second |
 /// | `beat NODE=SHARD:EPOCH...` | the same | every 125 ms; each second with the tenures that others tell it. From peer version 3 on only to nodes that share a quorum, and tenures only in answer to `?NODE` |
 /// | `pause 1`, `pause 0` | the same | from peer version 4 on: with each beat while it expects long pauses, and once when that ends |
 /// | `control`, a line end, a text | the same | from peer version 3 on, between the map's leader and the nodes |
@@ -54,6 +55,9 @@ sealed interface TalkMessage {
 
   /// Before the address at which clients reach the sender.
   String MOVED = "@";
+
+  /// Before the placement rules of the sender's primaries, if they have any (peer version 4).
+  String RULES = "=";
 
   /// Who speaks, and the cluster of its map.
   record Hello(String clusterId, NodeId node) implements TalkMessage {}
@@ -127,7 +131,10 @@ sealed interface TalkMessage {
                   served.splitOff().stream().map(shard -> SPLIT_OFF + shard),
                   unreached.stream().map(tenure -> UNREACHED + word(tenure)),
                   unheard.stream().map(node -> UNHEARD + node),
-                  Stream.ofNullable(moved).map(client -> MOVED + client))
+                  Stream.ofNullable(moved).map(client -> MOVED + client),
+                  Stream.of(served.rules())
+                      .filter(rules -> !rules.equals(PlacementRules.NONE))
+                      .map(rules -> RULES + rules))
               .flatMap(words -> words)
               .map(" "::concat)
               .collect(Collectors.joining("", "state " + mapVersion, ""));
@@ -194,6 +201,7 @@ sealed interface TalkMessage {
     List<Tenure> unreached = new ArrayList<>();
     List<NodeId> unheard = new ArrayList<>();
     NodeAddress moved = null;
+    PlacementRules rules = PlacementRules.NONE;
     for (String word : words) {
       if (word.startsWith(UNREACHED)) {
         unreached.add(tenure(word.substring(UNREACHED.length())));
@@ -203,6 +211,8 @@ sealed interface TalkMessage {
         unheard.add(new NodeId(word.substring(UNHEARD.length())));
       } else if (word.startsWith(SPLIT_OFF)) {
         splitOff.add(positive(word.substring(SPLIT_OFF.length())));
+      } else if (word.startsWith(RULES)) {
+        rules = PlacementRules.parse(word.substring(RULES.length()));
       } else if (word.startsWith(MOVED)) {
         moved = NodeAddress.parse(word.substring(MOVED.length()));
         require(moved != null, word);
@@ -213,7 +223,11 @@ sealed interface TalkMessage {
       }
     }
     return new State(
-        mapVersion, new Served(tenures, copies, wanted, splitOff), unreached, unheard, moved);
+        mapVersion,
+        new Served(tenures, copies, wanted, splitOff, rules),
+        unreached,
+        unheard,
+        moved);
   }
 
   private static PeerVersions versions(String word) {

@@ -44,7 +44,7 @@ public final class Patterns {
     if (pattern != null) {
       byte[] prefix = pattern.literalPrefix().array();
       if (pattern.isLiteral() || Slot.hasTag(prefix)) {
-        return scan.scanOnly(Slot.of(prefix), cursor, count, visitor);
+        return scan.scanOnly(scan.rules().slotOf(prefix, 0, prefix.length), cursor, count, visitor);
       }
     }
     return scan.scan(cursor, count, visitor);

@@ -159,6 +159,15 @@ public final class ClusterOptions {
                   + " no, each shard executes its part separately, which is faster but can partly"
                   + " fail. Transactions and scripts are atomic either way.");
 
+  public static final Option<Boolean> AUTO_COLOCATE =
+      yesNo("auto-colocate")
+          .atRunTime()
+          .byDefault(false)
+          .means(
+              "Whether the cluster adds a placement rule for each prefix that kv doctor would"
+                  + " suggest one for, if it has at most 10,000 keys. Such a prefix then stays in one"
+                  + " shard, however much it grows.");
+
   private ClusterOptions() {}
 
   static OptionSection section() {
@@ -180,7 +189,8 @@ public final class ClusterOptions {
             CLUSTER_REPLICA_NO_FAILOVER,
             FORWARD_TIMEOUT_MS,
             FORWARD_ORDERING,
-            ATOMIC_MULTI_KEY_COMMANDS));
+            ATOMIC_MULTI_KEY_COMMANDS,
+            AUTO_COLOCATE));
   }
 
   /// The host to which clients are sent for this node; empty if the configuration names none.

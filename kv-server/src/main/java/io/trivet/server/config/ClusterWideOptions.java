@@ -35,6 +35,7 @@ public final class ClusterWideOptions {
           ScriptOptions.BUSY_REPLY_THRESHOLD,
           ClusterOptions.FORWARD_ORDERING,
           ClusterOptions.ATOMIC_MULTI_KEY_COMMANDS,
+          ClusterOptions.AUTO_COLOCATE,
           NetworkOptions.TIMEOUT,
           NetworkOptions.PROTO_MAX_BULK_LEN,
           NetworkOptions.CLIENT_QUERY_BUFFER_LIMIT,

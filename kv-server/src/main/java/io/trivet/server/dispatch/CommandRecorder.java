@@ -126,7 +126,7 @@ public final class CommandRecorder implements CommandObserver {
   public void ended(
       CommandSpec spec, Session session, Request request, long durationNs, boolean failed) {
     count(spec, session, request, durationNs, failed);
-    usage.executed(spec, request, durationNs);
+    usage.executed(spec, session, request, durationNs);
   }
 
   @Override

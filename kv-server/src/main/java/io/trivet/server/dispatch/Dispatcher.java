@@ -275,12 +275,12 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   private static RemoteRoutes remoteRoutes(RoutedClient client) {
-    return Objects.requireNonNull(client.remoteRoutes(), "only the node port forwards");
+    return Objects.requireNonNull(client.remoteRoutes(), "this client does not forward");
   }
 
   private static @Nullable PipelineBatcher batcher(RoutedClient client) {
     RemoteRoutes remoteRoutes = client.remoteRoutes();
-    return remoteRoutes == null ? null : remoteRoutes.batcher();
+    return remoteRoutes == null || !client.session().isOnOwnPort() ? null : remoteRoutes.batcher();
   }
 
   private RequestState refuse(Session session, CommandSpec spec, CommandError reason) {
@@ -318,7 +318,8 @@ public final class Dispatcher implements AutoCloseable {
     Session session = client.session();
     RemoteRoutes remoteRoutes = client.remoteRoutes();
     if (remoteRoutes != null
-        && (spec.group() == CommandGroup.SCRIPTING || spec.handler() == FlowHandler.EXEC)) {
+        && (spec.group() == CommandGroup.SCRIPTING || spec.handler() == FlowHandler.EXEC)
+        && session.isOnOwnPort()) {
       remoteRoutes.beforeLocal(spec, request);
     }
     CommandError refusal = refusals.refusalHere(session, spec);
@@ -530,7 +531,9 @@ public final class Dispatcher implements AutoCloseable {
       case SessionHandler handler -> {
         Session session = client.session();
         Reply reply = handler.execute(parse(client, spec, request), session);
-        if (spec.routing().request() == RequestPolicy.ALL_NODES && client.remoteRoutes() != null) {
+        if (spec.routing().request() == RequestPolicy.ALL_NODES
+            && client.remoteRoutes() != null
+            && session.isOnOwnPort()) {
           yield remoteRoutes(client).onAllNodes(spec, request, reply);
         }
         session.reply(reply, 0);

@@ -23,7 +23,7 @@ import io.trivet.server.session.CrossShardPrefix;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
-import io.trivet.storage.key.Slot;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.OwnedTxn;
@@ -56,7 +56,7 @@ final class KeyedExecution {
   private final QueueExecution exec;
   private final RemoteCalls remoteCalls;
   private final KeyPositions positions = new KeyPositions();
-  private final KeyLocks locks = new KeyLocks();
+  private final KeyLocks locks = new KeyLocks(PlacementRules.NONE);
 
   /// Made once, so that no command allocates it.
   private final BiFunction<Session, Call, Reply> lockAndExecute = this::lockAndExecute;
@@ -78,7 +78,7 @@ final class KeyedExecution {
   /// Executes a request where it lies; false if it has to go the plain way.
   boolean inPlace(Client client, NativeHandler handler, Request request) {
     Session session = client.session();
-    int slot = Slot.of(request.place(1), request.length(1));
+    int slot = txn.keyspace().slotOf(request.place(1), request.length(1));
     runner.begin(session.databaseIndex(), time.nowMs());
     int bytesBefore = session.outbox().openBytes();
     try {
@@ -175,7 +175,7 @@ final class KeyedExecution {
     var _ = lock(call);
     List<Bytes> keys = keys(call);
     // What has expired is deleted now: it is no change later. Only for fields that needs the value.
-    KeyLocks metadata = new KeyLocks();
+    KeyLocks metadata = new KeyLocks(txn.keyspace().rules());
     keys.forEach(key -> metadata.add(session.databaseIndex(), key, false));
     metadata.requireResident(txn);
     txn.requireResident(keys.stream().filter(key -> txn.type(key) == ValueType.HASH).toList());
@@ -225,8 +225,8 @@ final class KeyedExecution {
       return null;
     }
     // The reused object would keep the keys on the heap after the request.
-    KeyLocks keys = positions.count() > FEW_KEYS ? new KeyLocks() : locks;
-    keys.clear();
+    KeyLocks keys = positions.count() > FEW_KEYS ? new KeyLocks(txn.keyspace().rules()) : locks;
+    keys.clear(txn.keyspace().rules());
     keys.add(request, positions, call.databaseIndex(), CommandTraits.needsValues(call.spec()));
     keys.lock(txn);
     return keys;

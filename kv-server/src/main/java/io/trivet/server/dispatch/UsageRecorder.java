@@ -19,6 +19,7 @@ import io.trivet.server.session.CommandLog;
 import io.trivet.server.session.KeySlot;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.UsageFacts;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.time.Clock;
 import java.util.List;
 import java.util.function.Consumer;
@@ -78,9 +79,9 @@ public final class UsageRecorder {
   }
 
   /// A command has run. Not for those that a script calls, whose time is part of the script's.
-  void executed(CommandSpec spec, Request request, long durationNs) {
+  void executed(CommandSpec spec, Session session, Request request, long durationNs) {
     if (slotNs.isEnabled()) {
-      int slot = slot(spec, request);
+      int slot = slot(spec, session, request);
       if (slot != KeySlot.NONE) {
         slotNs.add(slot, durationNs);
       }
@@ -108,7 +109,7 @@ public final class UsageRecorder {
   /// The reply to EXEC counts for the last slot that its transaction named.
   private void countBytes(CommandSpec spec, Session session, Request request, int replyBytes) {
     boolean isExec = spec.handler() == FlowHandler.EXEC;
-    int slot = isExec ? session.transaction().takeLastSlot() : slot(spec, request);
+    int slot = isExec ? session.transaction().takeLastSlot() : slot(spec, session, request);
     if (slot != KeySlot.NONE) {
       slotBytesIn.add(slot, encodedBytes(request));
       slotBytesOut.add(slot, replyBytes);
@@ -119,13 +120,18 @@ public final class UsageRecorder {
   }
 
   /// That of the first key or shard channel. A cursor that is routed like a key has none.
-  private int slot(CommandSpec spec, Request request) {
+  private int slot(CommandSpec spec, Session session, Request request) {
     KeyPositions keys = positions.get();
     if (!spec.hasKeys() || !spec.keys(request, keys) || keys.count() == 0) {
       return KeySlot.NONE;
     }
     boolean isKey = (keys.flagBits(0) & KeyFlag.NOT_KEY.bit()) == 0;
-    return isKey || spec.has(CommandFlag.PUBSUB) ? KeySlot.of(request, keys.word(0)) : KeySlot.NONE;
+    return isKey || spec.has(CommandFlag.PUBSUB)
+        ? KeySlot.of(
+            request,
+            keys.word(0),
+            isKey ? session.server().storage().placementRules() : PlacementRules.NONE)
+        : KeySlot.NONE;
   }
 
   /// The size of a request as a RESP array.

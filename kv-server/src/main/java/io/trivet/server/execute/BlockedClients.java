@@ -12,7 +12,6 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Session;
 import io.trivet.storage.Invariant;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.reservation.ReservedException;
@@ -240,7 +239,7 @@ public final class BlockedClients {
 
   private static boolean lockKeys(OwnedTxn txn, BlockedCall blocked) {
     for (Bytes key : blocked.keys()) {
-      if (!txn.tryLock(Slot.of(key.array()))) {
+      if (!txn.tryLock(txn.keyspace().slotOf(key))) {
         return false;
       }
     }

@@ -29,7 +29,11 @@ import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Session;
 import io.trivet.server.tracking.Tracker;
 import io.trivet.server.view.ServerAccess;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ScanLimitException;
 import io.trivet.storage.value.Bytes;
@@ -50,6 +54,7 @@ public final class CommandExecutor {
 
   /// Executes a single command on keys. It has its own call site because it is the hot path.
   public static Reply execute(OwnedTxn txn, Session session, Call call, @Nullable KeyLocks keys) {
+    requireRoutedRules(txn, session);
     prepare(txn, session, call, keys);
     try {
       return ((KeyspaceHandler) call.spec().handler()).execute(call, txn);
@@ -61,6 +66,7 @@ public final class CommandExecutor {
   /// Executes a command of any kind without blocking: in EXEC, in a script or on a worker.
   public static Reply executeAtOnce(
       OwnedTxn txn, Session session, Call call, @Nullable KeyLocks keys) {
+    requireRoutedRules(txn, session);
     prepare(txn, session, call, keys);
     try {
       return call.spec().handler().executeAtOnce(call, session, txn);
@@ -84,6 +90,7 @@ public final class CommandExecutor {
   /// Executes GET or SET in place, for a client that tracks no keys; see [NativeHandler#execute].
   static boolean executeInPlace(
       OwnedTxn txn, Session session, NativeHandler handler, Request request, int slot) {
+    requireRoutedRules(txn, session);
     txn.touchAccessClock(!session.caller().keepsAccessClock());
     return handler.execute(request, slot, txn, session.outbox().open(), session.protocol());
   }
@@ -233,6 +240,15 @@ public final class CommandExecutor {
     txn.raiseMisses(spec.readsKeys());
     boolean adds = spec.has(CommandFlag.DENY_OOM);
     txn.heap().growth().beginCommand(adds ? CommandTraits.frameBytes(call.request()) : 0);
+  }
+
+  /// A standby may apply new placement rules at any time. The request must then be routed again,
+  /// because its keys may have left the shard.
+  private static void requireRoutedRules(OwnedTxn txn, Session session) {
+    long routed = session.standbyRulesId();
+    if (routed != PlacementRules.ANY_ID && routed != txn.keyspace().rules().id()) {
+      throw new ReservedException(Claims.ofShard(LockMode.SHARED));
+    }
   }
 
   /// A handler looks up a single key before its first change anyway.

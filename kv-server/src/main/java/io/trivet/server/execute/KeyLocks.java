@@ -2,7 +2,7 @@ package io.trivet.server.execute;
 
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.resp.Request;
-import io.trivet.storage.key.Slot;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
@@ -39,11 +39,21 @@ public final class KeyLocks {
 
   private List<Key> keys = new ArrayList<>();
   private int[] slots = new int[8];
+  private PlacementRules rules;
   private int count;
   private long heapBytes;
   private @Nullable Prefetcher prefetcher;
 
-  public void clear() {
+  /// An empty set, whose keys get their slots by these rules.
+  public KeyLocks(PlacementRules rules) {
+    this.rules = rules;
+  }
+
+  /// Empties it for keys that get their slots by these rules.
+  public void clear(PlacementRules newRules) {
+    if (rules.id() != newRules.id()) { // storing a reference costs the collector's fence
+      rules = newRules;
+    }
     if (count > KEPT_KEYS) {
       keys = new ArrayList<>();
       slots = new int[KEPT_KEYS];
@@ -67,7 +77,7 @@ public final class KeyLocks {
   }
 
   private void add(int database, Bytes key, boolean withValue, boolean changesExpiry) {
-    int slot = Slot.of(key.array());
+    int slot = rules.slotOf(key);
     addSlot(slot);
     keys.add(new Key(database, slot, key, withValue, changesExpiry));
     heapBytes += KEY_BYTES + key.length();

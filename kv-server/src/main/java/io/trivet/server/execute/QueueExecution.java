@@ -55,7 +55,7 @@ public final class QueueExecution {
   /// @throws NoRoomException if the heap has no room for the queue with its keys
   public static KeyLocks lock(Transaction transaction, OwnedTxn txn) {
     txn.heap().hold(transaction.heapBytes());
-    KeyLocks locks = new KeyLocks();
+    KeyLocks locks = new KeyLocks(txn.keyspace().rules());
     QueuedKeys keys = new QueuedKeys(locks, txn.keyspace().databaseCount(), txn.database());
     boolean onlyReads = true;
     for (Transaction.Queued queued : transaction.queued()) {

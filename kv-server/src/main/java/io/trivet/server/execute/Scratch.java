@@ -6,6 +6,7 @@ import io.trivet.server.command.KeyPositions;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.KeySlot;
 import io.trivet.server.session.Transaction;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.txn.KeyspaceTxn;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the attempt's.
 public final class Scratch {
-  private final KeyLocks locks = new KeyLocks();
+  private final KeyLocks locks = new KeyLocks(PlacementRules.NONE);
   private final KeyPositions positions = new KeyPositions();
   private final KeySlot keySlot = new KeySlot();
   private @Nullable Call alone;
@@ -25,8 +26,8 @@ public final class Scratch {
   }
 
   /// The object that [#keys] returns, emptied.
-  public KeyLocks noKeys() {
-    locks.clear();
+  public KeyLocks noKeys(KeyspaceTxn txn) {
+    locks.clear(txn.keyspace().rules());
     return locks;
   }
 
@@ -59,14 +60,14 @@ public final class Scratch {
   /// back.
   public KeyLocks keys(Call call, KeyspaceTxn txn) {
     CommandSpec spec = call.spec();
-    locks.clear();
+    locks.clear(txn.keyspace().rules());
     if (spec.databaseWord(call.request()) >= 0) {
       new QueuedKeys(locks, txn.keyspace().databaseCount(), txn.database())
           .add(new Transaction.Queued(spec, call.request()));
     } else if (spec.hasKeys()) {
       spec.keys(call, positions);
       if (positions.count() == 1) {
-        locks.addSlot(KeySlot.of(call.request(), positions.word(0)));
+        locks.addSlot(KeySlot.of(call.request(), positions.word(0), txn.keyspace().rules()));
       } else {
         locks.add(
             call.request(),

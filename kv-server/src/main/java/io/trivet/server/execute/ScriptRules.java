@@ -25,7 +25,6 @@ import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.ShardFacts;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +68,10 @@ final class ScriptRules {
     this.isMemoryFull = !script.has(ScriptFlag.ALLOW_OOM) && context.isMemoryFull();
     this.staleness = context.isReadOnly() ? StandbyReads.staleForScript(session) : null;
     boolean hasHome = !keys.isEmpty() && session.server().cluster() != null;
-    this.homeSlot = hasHome ? Slot.of(keys.getFirst().array()) : KeySlot.NONE;
+    this.homeSlot =
+        hasHome
+            ? session.server().storage().placementRules().slotOf(keys.getFirst())
+            : KeySlot.NONE;
   }
 
   /// Lets the script begin.
@@ -209,6 +211,7 @@ final class ScriptRules {
                 spec,
                 request,
                 session.transaction(),
+                session.server().storage().placementRules(),
                 joinsSlots ? facts : null,
                 session.server().group().range());
     if (slot == KeySlot.NONE) {

@@ -8,6 +8,11 @@ import java.util.function.Consumer;
 ///
 /// Threads: the group's; nothing may block.
 interface FinalStep {
+  /// Whether all transactions across shards must have ended before the step.
+  default boolean waitsForTransactions() {
+    return true;
+  }
+
   /// Whether the step can be taken at this end of the WAL. Asked about every millisecond while
   /// commands are held, and while the in-sync copies fsync; the end may still grow between calls.
   boolean isReady(long endSequence);

@@ -24,6 +24,7 @@ import io.trivet.server.view.PolicyControl;
 import io.trivet.server.view.ResumeFacts;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.VerifyControl;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.time.Clock;
 import java.util.List;
 import java.util.Objects;
@@ -64,6 +65,7 @@ final class GroupView implements GroupAccess {
   private final Consumer<CommitPolicy> policyChanged;
   private final Clock clock;
   private final StandbyCopies copies = new StandbyCopies();
+  private volatile PlacementRules epochRules = PlacementRules.NONE;
   private volatile GroupConfig config = GroupConfig.NONE;
   private final AtomicLong plannedChanges = new AtomicLong();
   private final AtomicLong unplannedChanges = new AtomicLong();
@@ -280,6 +282,16 @@ final class GroupView implements GroupAccess {
   @Override
   public void awaitRole(long timeoutMs, ScheduledExecutorService loop, Runnable resume) {
     roles.awaitRole(timeoutMs, loop, resume);
+  }
+
+  @Override
+  public PlacementRules epochRules() {
+    return epochRules;
+  }
+
+  /// This member begins to serve.
+  void epochRules(PlacementRules rules) {
+    epochRules = rules;
   }
 
   @Override

@@ -208,7 +208,9 @@ final class PlannedFailover implements FailoverControl {
       return;
     }
     boolean isLate = group.nowNs() - untilNs >= 0;
-    if (drained.isDone() || (isLate && begun instanceof Successor)) {
+    boolean mayInherit =
+        begun instanceof Step(FinalStep step) ? !step.waitsForTransactions() : isLate;
+    if (drained.isDone() || mayInherit) {
       hold(PauseControl.Scope.WRITE);
       look(begun);
     } else if (isLate) {

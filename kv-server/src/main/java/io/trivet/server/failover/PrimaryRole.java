@@ -7,6 +7,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.AgentListener;
+import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.GroupAgent;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.StandbyCopies;
@@ -181,12 +182,24 @@ final class PrimaryRole implements AgentListener, SessionListener {
 
   @Override
   public void serving(int epoch) {
-    transactions.start(appointment, required().commitPoint(), () -> serve(epoch));
+    transactions.start(
+        appointment, required().commitPoint(), () -> serve(epoch), group -> renew(epoch, group));
+  }
+
+  private void renew(int epoch, AgentScheduler group) {
+    LOG.info("placement rules changed; starting a new epoch rules={}", storage.keyspace().rules());
+    new EpochRenewal(
+            required(),
+            Objects.requireNonNull(failover),
+            group,
+            () -> isServing() && appointment.epoch() == epoch)
+        .start();
   }
 
   private void serve(int epoch) {
     LOG.info("serving epoch={} sequence={}", epoch, storage.log().appendedSequence());
     door.lead(required().lease(), required().confirmations());
+    view.epochRules(storage.keyspace().rules()); // before a transaction can change them
     transactions.open();
     boolean isInSync = appointment.policy().writePolicy() == WritePolicy.IN_SYNC;
     served =

@@ -43,7 +43,9 @@ final class PrimaryTransactions {
   /// Restores the reservations of prepared transactions (T7).
   ///
   /// @param serve runs afterwards on the group's thread, unless the epoch has ended by then
-  void start(GroupConfig appointed, CommitPoint commits, Runnable serve) {
+  /// @param renew runs there when the shard needs a new epoch, see [HostedEpoch#whenFenced]
+  void start(
+      GroupConfig appointed, CommitPoint commits, Runnable serve, Consumer<AgentScheduler> renew) {
     int epoch = appointed.epoch();
     HostedEpoch started =
         host == null
@@ -64,6 +66,7 @@ final class PrimaryTransactions {
             serve.run();
           }
         };
+    started.whenFenced(() -> group.execute(() -> renew.accept(group)));
     started.start(disk, () -> group.execute(unlessEnded), failed);
   }
 

@@ -5,8 +5,10 @@ import io.trivet.raft.ShardState;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.SplitRecord;
 import io.trivet.raft.agent.LocalReplica;
+import io.trivet.server.crossshard.host.TransactionHost;
 import io.trivet.storage.effect.ShardSplit;
 import io.trivet.storage.effect.SlotSpan;
+import io.trivet.storage.member.InitialRules;
 import io.trivet.storage.member.SlotTrim;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.time.Clock;
@@ -25,6 +27,7 @@ final class RangeTrim {
   private final Storage storage;
   private final int shard;
   private final Clock clock;
+  private final @Nullable TransactionHost transactions;
 
   /// The split that created this shard; null unless this run has seen the parent's record.
   private volatile @Nullable ShardSplit origin;
@@ -34,6 +37,7 @@ final class RangeTrim {
     this.storage = data.storage();
     this.shard = clones == null ? 0 : clones.shard();
     this.clock = clock;
+    this.transactions = data.transactions();
   }
 
   /// This shard is the child in a parent's record.
@@ -41,10 +45,20 @@ final class RangeTrim {
     origin = splitOf(parent, Objects.requireNonNull(withSplit.shard()));
   }
 
-  /// Drops the slots that the shard does not own, right after the epoch has begun.
+  /// Drops the slots that the shard does not own, right after the epoch has begun. An empty shard
+  /// also gets its placement rules.
   ///
   /// @return as [LocalReplica#beginEpoch] reports it
   long trim(GroupConfig appointed) throws IOException {
+    long trimmed = dropSlots(appointed);
+    return transactions == null || trimmed == LocalReplica.LACKS_SLOTS
+        ? trimmed
+        : Math.max(
+            trimmed,
+            InitialRules.append(storage, transactions.initialRules().get(), clock.wallMs()));
+  }
+
+  private long dropSlots(GroupConfig appointed) throws IOException {
     ShardState state = appointed.shard();
     if (state == null) {
       return 0;

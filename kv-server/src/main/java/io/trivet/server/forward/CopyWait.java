@@ -8,6 +8,7 @@ import io.trivet.server.execute.RequestState;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.ShardFacts;
+import io.trivet.storage.key.PlacementRules;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,7 +149,9 @@ final class CopyWait {
     @Override
     public void ask(
         ShardFacts shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
-      Target target = new Target.Primary(shard.number(), null); // a split does not end the wait
+      Target target =
+          new Target.Primary(
+              shard.number(), null, PlacementRules.ANY_ID); // a split does not end the wait
       Lane lane = lanes.spares().borrow(target, client.session().protocol());
       own.add(lane);
       pending.await(lane, spec.parse(request), UnaryOperator.identity(), answered);

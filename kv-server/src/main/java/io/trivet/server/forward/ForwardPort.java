@@ -12,6 +12,7 @@ import io.trivet.raft.SlotRange;
 import io.trivet.raft.peer.PeerProtocol;
 import io.trivet.raft.peer.SocketText;
 import io.trivet.server.reply.ErrorText;
+import io.trivet.server.session.AssumedLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
 public final class ForwardPort {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardPort.class);
   private static final int GREETING_MS = 5_000;
-  private static final AttributeKey<SlotRange> SLOTS = AttributeKey.valueOf("trivet.assumedSlots");
+  private static final AttributeKey<AssumedLayout> SLOTS =
+      AttributeKey.valueOf("trivet.assumedSlots");
   private static final AttributeKey<Boolean> MULTIPLEXED =
       AttributeKey.valueOf("trivet.multiplexed");
   private static final AttributeKey<LostRequests> LOST = AttributeKey.valueOf("trivet.lost");
@@ -76,7 +78,7 @@ public final class ForwardPort {
   }
 
   /// The slots that the sender on a connection assumes its shard to have; null if it names none.
-  public static @Nullable SlotRange assumedSlots(Channel channel) {
+  public static @Nullable AssumedLayout assumedLayout(Channel channel) {
     return channel.hasAttr(SLOTS) ? channel.attr(SLOTS).get() : null;
   }
 
@@ -137,7 +139,7 @@ public final class ForwardPort {
       }
       SlotRange slots = greeting.slots();
       if (slots != null) {
-        ctx.channel().attr(SLOTS).set(slots);
+        ctx.channel().attr(SLOTS).set(new AssumedLayout(slots, greeting.rulesId()));
       }
       if (greeting.isMultiplexed()) {
         ctx.channel().attr(MULTIPLEXED).set(true);

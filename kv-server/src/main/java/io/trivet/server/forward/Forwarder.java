@@ -22,6 +22,7 @@ import io.trivet.server.route.Route;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.tracking.Tracker;
+import io.trivet.server.tracking.TrackingOptions;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 
@@ -56,14 +57,27 @@ final class Forwarder implements RemoteRoutes {
     this.versions = new KeyVersions(client.session(), lanes, pending);
     this.remoteHome = new RemoteHome(client, lanes, pending, ownLane, scripts, versions);
     this.batcher = new PipelineBatcher(client, commands);
-    client.session().whenTrackingIsSet(this::followTracking);
+    client.session().whenTrackingIsSet(this::trackingSet);
+    followTracking();
+  }
+
+  /// A shard port allows CLIENT TRACKING in a transaction, which may run on a worker.
+  private void trackingSet() {
+    if (client.session().inTransaction() && !client.session().isOnOwnPort()) {
+      client.onLoop(this::followTracking);
+    } else {
+      followTracking();
+    }
   }
 
   /// The client has begun to track keys, does so in another way, or has ceased to.
   private void followTracking() {
     Tracker tracker = client.session().tracker();
     TrackedLanes tracked = pending.tracked();
-    if (tracker != null) {
+    // A cluster client asks each primary for its broadcasts itself.
+    if (tracker != null
+        && (client.session().isOnOwnPort()
+            || tracker.options().mode() != TrackingOptions.Mode.BCAST)) {
       if (tracked == null) {
         ownLane.loseWatch(); // what its EXEC reads would not be tracked
         tracked = new TrackedLanes(client, lanes, pending, tracker);
@@ -104,7 +118,12 @@ final class Forwarder implements RemoteRoutes {
     return sent(
         switch (route.kind()) {
           case KEYS -> gather(pending, route, spec, request);
-          case ALL -> gather(askerOfAll(spec, request), route, spec, request);
+          case ALL ->
+              gather(
+                  KeyspaceRead.wrap(askerOfAll(spec, request), lanes, route, spec, request),
+                  route,
+                  spec,
+                  request);
           case COPIES -> copyWait.begin(spec, request, route.shards());
           case VERSIONS -> versions.watch(request, route.facts());
         });

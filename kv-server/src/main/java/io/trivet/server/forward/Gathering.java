@@ -13,7 +13,6 @@ import io.trivet.server.route.Route;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
-import io.trivet.storage.key.Slot;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -107,7 +106,7 @@ final class Gathering {
         KeyPartition.of(
             spec,
             request,
-            key -> Objects.requireNonNull(facts.ofSlot(Slot.of(key.array()))).number());
+            key -> Objects.requireNonNull(facts.ofSlot(facts.rules().slotOf(key))).number());
     int count = parts.shards().size();
     Gathering gathering =
         new Gathering(asker, new EncodedMerge(spec), List.of(), parts.order(), count);

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.SlotRange;
+import io.trivet.storage.key.PlacementRules;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// | magic 4 | version 1 | protocol 1 | shard 40 |                                   big-endian
 /// | first slot 2 | last slot 2 | mode 1 | lost connection 8 | position 8 |       from version 3 on
+/// | id of the placement rules 8 |                                                 from version 4 on
 /// ```
 ///
 /// The version is the peer version that the talk of the two nodes has settled on. The protocol is
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param shardId whose member is meant
 /// @param protocol of the replies
 /// @param slots null if none are assumed
+/// @param rulesId of the placement rules that the sender has routed by, if it assumes slots
 /// @param isMultiplexed only if [#allowsMultiplexing]
 /// @param lost whose outcomes the [Welcome] is to report
 record Greeting(
@@ -34,6 +37,7 @@ record Greeting(
     String shardId,
     int protocol,
     @Nullable SlotRange slots,
+    long rulesId,
     boolean isMultiplexed,
     LostRequests lost) {
   static final int MAGIC = 0x54_52_56_46; // TRVF
@@ -69,6 +73,9 @@ record Greeting(
       out.writeBoolean(isMultiplexed);
       out.writeLong(lost.connection()).writeLong(lost.afterPosition());
     }
+    if (version >= PeerVersions.WITH_LARGE_REQUESTS) {
+      out.writeLong(rulesId);
+    }
     return out;
   }
 
@@ -80,7 +87,9 @@ record Greeting(
       return null;
     }
     boolean hasSlots = in.getByte(in.readerIndex() + Integer.BYTES) >= PeerVersions.WITH_ROSTER;
-    if (hasSlots && in.readableBytes() < BYTES + VERSION_3_BYTES) {
+    boolean hasRules =
+        in.getByte(in.readerIndex() + Integer.BYTES) >= PeerVersions.WITH_LARGE_REQUESTS;
+    if (hasSlots && in.readableBytes() < BYTES + VERSION_3_BYTES + (hasRules ? Long.BYTES : 0)) {
       return null;
     }
     in.skipBytes(Integer.BYTES);
@@ -101,6 +110,7 @@ record Greeting(
         shardId,
         protocol,
         assumesNone ? null : new SlotRange(first, last),
+        hasRules ? in.readLong() : PlacementRules.NONE.id(),
         mode == 1,
         lost);
   }

@@ -11,7 +11,6 @@ import io.trivet.server.session.Transaction;
 import io.trivet.server.tracking.Tracker;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -114,7 +113,7 @@ final class KeyVersions {
       Consumer<List<Answer>> answered) {
     Map<Integer, List<Bytes>> byShard = new LinkedHashMap<>();
     for (Bytes key : keys) {
-      ShardFacts shard = facts.ofSlot(Slot.of(key.array()));
+      ShardFacts shard = facts.ofSlot(facts.rules().slotOf(key));
       if (shard != null) {
         byShard.computeIfAbsent(shard.number(), _ -> new ArrayList<>()).add(key);
       }

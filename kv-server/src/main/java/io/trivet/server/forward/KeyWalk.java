@@ -2,6 +2,7 @@ package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
 import io.trivet.raft.SlotRange;
+import io.trivet.server.command.ScanCursor;
 import io.trivet.server.resp.Request;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClusterFacts;
@@ -36,7 +37,7 @@ final class KeyWalk {
 
   /// Answers a step of SCAN.
   void step(Request request) {
-    long slot = cursor(request.word(1)) >>> SLOT_SHIFT;
+    long slot = ScanCursor.position(cursor(request.word(1))) >>> SLOT_SHIFT;
     ShardFacts shard = slot < SlotRange.SLOTS ? facts.ofSlot((int) slot) : shards.getLast();
     ShardFacts asked = shard == null ? shards.getFirst() : shard;
     asker.ask(
@@ -82,6 +83,12 @@ final class KeyWalk {
 
   /// Where the walk goes on after a shard has come to a cursor; 0 at the end of all.
   long after(ShardFacts shard, long cursor) {
+    return ScanCursor.isRestart(cursor)
+        ? cursor
+        : ScanCursor.of(positionAfter(shard, ScanCursor.position(cursor)), facts.rules());
+  }
+
+  private long positionAfter(ShardFacts shard, long cursor) {
     if (cursor != 0) {
       int from = (int) (cursor >>> SLOT_SHIFT);
       int slot = from;

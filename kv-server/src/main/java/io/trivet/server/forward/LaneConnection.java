@@ -137,6 +137,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
             place.shardId(),
             lane.protocol(),
             lane.target().slots(),
+            lane.target().rulesId(),
             isMultiplexed,
             lane.lostRequests());
     needsWelcome = greeting.expectsWelcome() && !greeting.lost().equals(LostRequests.NONE);

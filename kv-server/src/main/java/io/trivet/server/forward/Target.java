@@ -10,6 +10,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.session.ShardError;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
+import io.trivet.storage.key.PlacementRules;
 import org.jspecify.annotations.Nullable;
 
 /// To whom a lane leads.
@@ -34,7 +35,13 @@ sealed interface Target {
     return null;
   }
 
-  /// Whether a split has divided those slots, and all their new shards are known.
+  /// The placement rules that its requests were routed by.
+  default long rulesId() {
+    return PlacementRules.NONE.id();
+  }
+
+  /// Whether those rules have changed, or a split has divided those slots and all their new shards
+  /// are known.
   default boolean isObsolete(ClusterFacts facts) {
     return false;
   }
@@ -46,10 +53,10 @@ sealed interface Target {
   record Place(MapNode node, String shardId) {}
 
   /// Whoever serves a shard.
-  record Primary(int shard, @Nullable SlotRange slots) implements Target {
+  record Primary(int shard, @Nullable SlotRange slots, long rulesId) implements Target {
     /// A shard with the slots that it has now.
     Primary(ShardFacts shard) {
-      this(shard.number(), shard.range());
+      this(shard.number(), shard.range(), shard.rules().id());
     }
 
     @Override
@@ -64,7 +71,7 @@ sealed interface Target {
       return slots != null
           && facts.coversAllSlots()
           && found != null
-          && !slots.equals(found.range());
+          && (!slots.equals(found.range()) || rulesId != facts.rules().id());
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.trivet.server.crossshard.transport.NoPeers;
 import io.trivet.server.failover.Interceptor;
 import io.trivet.server.net.Listener;
 import io.trivet.server.view.ClusterAccess;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.log.LogFailedException;
 import java.util.Objects;
@@ -37,6 +38,7 @@ record MemberTransactions(Node node, Listener listener, Services services, Store
     return new TransactionHost(
         cluster == null ? ClusterAccess.NO_SHARD : cluster.shard(),
         () -> cluster == null ? new SlotRange(0, SlotRange.SLOTS - 1) : slotsInMap(cluster),
+        () -> cluster == null ? PlacementRules.NONE : cluster.facts().newestRules(),
         node.runningShards(),
         loop,
         data.storage(),
@@ -55,6 +57,11 @@ record MemberTransactions(Node node, Listener listener, Services services, Store
 
   private ShardBranches branches(RunningShard shard) {
     shard.whenOpened(forcedEpoch -> repairLibraries(shard, forcedEpoch));
+    if (shard.shard() != ClusterAccess.NO_SHARD) {
+      ShardRules rules = new ShardRules(shard, services.access(), node.shares().requests());
+      shard.ruleChanger(rules);
+      shard.whenOpened(_ -> rules.check());
+    }
     KeyspaceBranches.Site site =
         new KeyspaceBranches.Site(shard.shard(), shard.slots(), shard.loop(), this::endBatch);
     return listener

@@ -3,7 +3,6 @@ package io.trivet.server.member;
 import io.trivet.server.execute.WorkerPool;
 import io.trivet.server.view.DebugControl;
 import io.trivet.storage.cold.Residence;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.member.Storage;
@@ -139,7 +138,7 @@ final class NodeDebug implements DebugControl {
 
   private void put(OwnedTxn txn, int database, List<Bytes> names, long first, int bytes) {
     txn.begin(database, clock.wallMs());
-    int[] slots = names.stream().mapToInt(name -> Slot.of(name.array())).toArray();
+    int[] slots = names.stream().mapToInt(name -> txn.keyspace().slotOf(name)).toArray();
     txn.lock(slots, slots.length);
     try {
       for (int i = 0; i < names.size(); i++) {

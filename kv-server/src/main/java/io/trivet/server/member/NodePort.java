@@ -57,8 +57,9 @@ public final class NodePort {
   private record Running(Listener listener, Services services) {}
 
   /// @param services of the member that owns the port
-  private record Open(NodePortMembers members, Services services) {
+  private record Open(NodePortMembers members, Services services, Forwarding forwarding) {
     void attach(Running member) {
+      member.listener().forwardThrough(forwarding);
       member.listener().attachTo(members, member.services().shareWith(services));
     }
 
@@ -180,22 +181,21 @@ public final class NodePort {
   }
 
   private synchronized void serve(Listener listener, Services services) throws IOException {
-    Open made = new Open(listener.asNodePort(services.member()), services);
+    Forwarding forwarding =
+        new Forwarding(
+            Objects.requireNonNull(transport),
+            views.apply(ClusterAccess.NO_SHARD),
+            node.commands(),
+            () -> config.get(ClusterOptions.FORWARD_TIMEOUT_MS),
+            node.clock(),
+            node.runtime().allocator());
+    Open made = new Open(listener.asNodePort(services.member()), services, forwarding);
     made.prefer(homeShard);
     early.values().forEach(made::attach);
     early.clear();
     table.opens();
     forwards.openForNode(listener::take);
-    node.ports()
-        .openForNode(
-            listener,
-            new Forwarding(
-                Objects.requireNonNull(transport),
-                views.apply(ClusterAccess.NO_SHARD),
-                node.commands(),
-                () -> config.get(ClusterOptions.FORWARD_TIMEOUT_MS),
-                node.clock(),
-                node.runtime().allocator()));
+    node.ports().openForNode(listener, forwarding);
     open = made;
   }
 

@@ -3,6 +3,7 @@ package io.trivet.server.member;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.WriteStalls;
 import io.trivet.server.view.StorageFacts;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.keyspace.TtlSample;
 import io.trivet.storage.member.Storage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,6 +25,11 @@ final class NodeStorage implements StorageFacts {
   void resetCounters() {
     storage.keyspace().resetCounters();
     peakBytes.set(0);
+  }
+
+  @Override
+  public PlacementRules placementRules() {
+    return storage.keyspace().rules();
   }
 
   @Override

@@ -7,7 +7,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.unix.UnixChannel;
-import io.trivet.raft.SlotRange;
 import io.trivet.raft.peer.SocketText;
 import io.trivet.server.dispatch.Dispatcher;
 import io.trivet.server.dispatch.RemoteRoutes;
@@ -22,7 +21,9 @@ import io.trivet.server.resp.KeysAhead;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestDecoder;
 import io.trivet.server.resp.RequestReader;
+import io.trivet.server.route.LocalShards;
 import io.trivet.server.route.Router;
+import io.trivet.server.session.AssumedLayout;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.ClientMemory;
 import io.trivet.server.session.Entrance;
@@ -83,10 +84,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
   private final RequestInput input;
   private final Session session;
   private final Router router;
-  private final @Nullable RemoteRoutes remoteRoutes;
+
   private final SocketEnds ends;
   private final @Nullable MemberBinding binding;
-  private final @Nullable SlotRange assumedSlots;
+  private final @Nullable AssumedLayout assumed;
+  private @Nullable RemoteRoutes remoteRoutes; // on a shard port only once it is needed
   private CommandLoop member; // executes its commands; not `loop` only on the node port
 
   private ConnectionLimits limitsSeen;
@@ -103,14 +105,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
   private boolean hasInputEnded;
   private boolean isNodeStopping;
 
-  /// @param forwarding for a client of the node port; else null
-  /// @param members the same
+  /// @param members for a client of the node port; else null
   Connection(
       Channel channel,
       ClientSocket socket,
       SocketEnds ends,
       Entrance entrance,
-      @Nullable Forwarding forwarding,
       @Nullable MemberLoops members,
       CommandLoop loop,
       Supplier<ConnectionLimits> limits,
@@ -120,7 +120,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
     this.loop = loop;
     this.binding = members == null ? null : new MemberBinding(this, members);
     this.member = members == null ? loop : members.loopOf(members.shards().home());
-    this.assumedSlots = ForwardPort.assumedSlots(channel);
+    this.assumed = ForwardPort.assumedLayout(channel);
     this.limits = limits;
     this.limitsSeen = limits.get();
     this.ownLimits = limitsSeen.at(entrance);
@@ -131,15 +131,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
     this.ends = ends;
     this.session = sessions.apply(this);
     this.router = new Router(session);
-    if (forwarding == null || members == null || binding == null) {
-      this.remoteRoutes = null;
-    } else {
-      this.remoteRoutes = forwarding.of(this, loop.eventLoop(), members.shards());
-      router.forNodePort(members.shards(), remoteRoutes);
+    if (members != null && binding != null) {
       outbox.noteDataReplies();
       members.add(binding);
     }
     decoder.authenticated(session.isAuthenticated());
+  }
+
+  RemoteRoutes startForwarding(Forwarding forwarding, LocalShards members) {
+    return remoteRoutes = forwarding.of(this, loop.eventLoop(), members);
   }
 
   Outbox outbox() {
@@ -181,8 +181,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
   }
 
   @Override
-  public @Nullable SlotRange assumedSlots() {
-    return assumedSlots;
+  public @Nullable AssumedLayout assumedLayout() {
+    return assumed;
   }
 
   @Override

@@ -24,6 +24,8 @@ import io.trivet.server.execute.Client;
 import io.trivet.server.forward.ForwardPort;
 import io.trivet.server.forward.Forwarding;
 import io.trivet.server.forward.KeepAlive;
+import io.trivet.server.route.InFlight;
+import io.trivet.server.route.LocalShards;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.LocalMember;
 import io.trivet.server.session.Outbox;
@@ -93,6 +95,8 @@ public final class Listener implements AutoCloseable {
   /// Not null if this is the node port.
   private volatile @Nullable NodePortMembers members;
 
+  private volatile @Nullable Forwarding shardPortForwarding;
+
   /// Not null while the clients of the node port use this member.
   private volatile NodePortMembers.@Nullable Attachment attachment;
 
@@ -130,6 +134,11 @@ public final class Listener implements AutoCloseable {
     NodePortMembers made = new NodePortMembers(own, commandLoops.values());
     members = made;
     return made;
+  }
+
+  /// Lets the clients of this shard port reach keys that a placement rule has moved.
+  public void forwardThrough(Forwarding forwarding) {
+    shardPortForwarding = forwarding;
   }
 
   /// Lets this member execute commands for the clients of the node port, until [#close]. Does
@@ -525,16 +534,29 @@ public final class Listener implements AutoCloseable {
     private Connection connect(Channel channel, ClientSocket socket, SocketEnds ends) {
       MemberLoops local =
           forwarding == null ? null : Objects.requireNonNull(members).of(channel.eventLoop());
-      return new Connection(
-          channel,
-          socket,
-          ends,
-          entrance,
-          forwarding,
-          local,
-          loopOf(channel),
-          limits,
-          connection -> sessions.open(connection.outbox(), connection));
+      Connection opened =
+          new Connection(
+              channel,
+              socket,
+              ends,
+              entrance,
+              local,
+              loopOf(channel),
+              limits,
+              connection -> sessions.open(connection.outbox(), connection));
+      if (forwarding != null && local != null) {
+        opened
+            .router()
+            .forNodePort(local.shards(), opened.startForwarding(forwarding, local.shards()));
+      } else if (entrance == Entrance.MEMBER) {
+        opened.router().forShardPort(own -> startForwarding(opened, own));
+      }
+      return opened;
+    }
+
+    private @Nullable InFlight startForwarding(Connection client, LocalShards own) {
+      Forwarding ofNode = shardPortForwarding;
+      return ofNode == null ? null : client.startForwarding(ofNode, own);
     }
 
     private CommandLoop loopOf(Channel channel) {

@@ -12,6 +12,7 @@ import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.MapFollower;
 import io.trivet.server.cluster.MapSettings;
 import io.trivet.server.cluster.MapUsers;
+import io.trivet.server.cluster.RulesRecorder;
 import io.trivet.server.cluster.Seeds;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
@@ -24,6 +25,7 @@ import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.process.FatalError;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.view.ClusterSettings;
+import io.trivet.server.view.RulesSetting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -104,6 +106,7 @@ final class NodeMap implements AutoCloseable {
     this.mapSettings =
         new MapSettings(
             config, listener::propose, listener::hasSpread, node.loops().next(), node.clock());
+    table.listen(new RulesRecorder(table, listener::propose, node.loops().next())::check);
   }
 
   /// The options that the map holds for all nodes.
@@ -257,6 +260,11 @@ final class NodeMap implements AutoCloseable {
   }
 
   private void requireFit(ClusterMap map) throws IOException {
+    try {
+      var _ = RulesSetting.of(map);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the map's placement rules are invalid: " + e.getMessage(), e);
+    }
     requirePeerVersion(map);
     MapNode own = Objects.requireNonNull(map.node(table.self()));
     int highest =

@@ -169,6 +169,16 @@ public enum ErrorText {
           + " upgrade all nodes and remove max-peer-version"),
   CROSS_SHARD("CROSSSLOT The keys of this command are in different shards"),
   NOT_ACROSS_SHARDS("ERR '%s' is not possible in a request that uses several shards"),
+  RULES_INVALID("ERR %s"),
+  RULES_NO_PRIMARY(
+      "TRYAGAIN Send this command to the node port of a node that has the primary of a shard"),
+  RULES_INTERRUPTED(
+      "TRYAGAIN A failover or another change interrupted the change of placement rules"),
+  RULES_TOO_MANY_KEYS(
+      "ERR The change would move more than %s keys, or too many long ones; nothing was changed. Delete some, or use a narrower pattern"),
+  RULES_IN_DOUBT("INDOUBT The placement rules may or may not have changed. Repeat the command"),
+  RULES_TOO_LARGE(
+      "ERR The keys to move exceed the size limit of a transaction across shards; nothing was changed. Delete some, or use a narrower pattern"),
   CROSS_SHARD_TOO_LARGE(
       "ERR the request moves or changes too much data for a transaction across shards: nothing was"
           + " changed, split it. This limit also applies to large requests within one shard;"

@@ -50,9 +50,13 @@ record ClientOrigin(Session session, LocalShards members, InFlight inFlight, Wri
     if (!ClusterRules.isPrimary(group.serving())) {
       return null;
     }
-    // Around a split the facts lag behind. A forwarded request waits until they have caught up.
+    // Around a split or a change of placement rules, the facts lag behind. A forwarded request
+    // waits until they have caught up.
     SlotRange range = group.range();
-    return range == null || range.equals(shard.range()) ? member : null;
+    boolean isAsKnown =
+        (range == null || range.equals(shard.range()))
+            && member.server().storage().placementRules().id() == shard.rules().id();
+    return isAsKnown ? member : null;
   }
 
   @Override

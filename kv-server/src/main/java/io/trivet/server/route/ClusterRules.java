@@ -11,6 +11,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.AssumedLayout;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.KeySlot;
 import io.trivet.server.session.LocalMember;
@@ -23,6 +24,7 @@ import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.ShardFacts;
+import io.trivet.storage.key.PlacementRules;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +70,12 @@ public final class ClusterRules {
       return Route.Local.of(member); // what is not here is forwarded, a transaction at EXEC
     }
     SlotRange range = group.range();
-    if (wantsPrimary() && isMisdirected(spec, serving, range)) {
+    PlacementRules rules = member.server().storage().placementRules();
+    session.standbyRulesId(
+        serving instanceof ServingState.Standby && session.entrance() == Entrance.MEMBER
+            ? rules.id()
+            : PlacementRules.ANY_ID);
+    if (wantsPrimary() && isMisdirected(spec, serving, range, rules)) {
       return rejected(member, ErrorText.CLUSTER_DOWN);
     }
     if (wantsPrimary() && leavesKeysAlone(spec) && isPrimary(serving)) {
@@ -85,7 +92,7 @@ public final class ClusterRules {
     }
     ClusterFacts facts = cluster.facts();
     boolean joinsSlots = session.entrance().joinsSlots();
-    int slot = keySlot.of(spec, request, transaction, joinsSlots ? facts : null, range);
+    int slot = keySlot.of(spec, request, transaction, rules, joinsSlots ? facts : null, range);
     if (slot == KeySlot.NONE) {
       return usesData ? withoutKeys(member, serving, spec, writes) : Route.Local.of(member);
     }
@@ -98,7 +105,7 @@ public final class ClusterRules {
     if (!usesData) {
       return Route.Local.of(member); // as in Redis, clients may listen to a standby
     }
-    if (wantsPrimary() && keySlot.needsSeveralSlots(spec, request, transaction, slot)) {
+    if (wantsPrimary() && keySlot.needsSeveralSlots(spec, request, transaction, slot, rules)) {
       member.traffic().countMultiSlot();
     }
     return switch (serving) {
@@ -123,12 +130,13 @@ public final class ClusterRules {
   Route routeAtHome(LocalMember member, CommandSpec spec, Request request) {
     GroupAccess group = member.server().group();
     ServingState serving = group.serving();
+    PlacementRules rules = member.server().storage().placementRules();
     RunningShard home = CrossShardRules.homeOf(session);
     ShardFacts shard = cluster.facts().shard(member.shard());
     if (home == null
         || shard == null
         || !isPrimary(serving)
-        || isMisdirected(spec, serving, home.slots())) {
+        || isMisdirected(spec, serving, home.slots(), rules)) {
       return rejected(member, ErrorText.CLUSTER_DOWN);
     }
     Transaction transaction = session.transaction();
@@ -136,7 +144,7 @@ public final class ClusterRules {
         || (spec.handler() == FlowHandler.EXEC && transaction.isBroken())) {
       return route(member, spec, request);
     }
-    if (!CrossShardRules.fits(spec, request, transaction, home.slots())) {
+    if (!CrossShardRules.fits(spec, request, transaction, home.slots(), rules)) {
       return new Route.Coordinate(shard, Route.Local.of(member));
     }
     return transaction.watched().stream().allMatch(each -> each.epoch() == home.epoch())
@@ -145,10 +153,13 @@ public final class ClusterRules {
   }
 
   /// Whether another node must send this request elsewhere, whatever its keys are: it assumes other
-  /// slots than this member has, or wants keys tracked by a member that is not primary.
-  private boolean isMisdirected(CommandSpec spec, ServingState serving, @Nullable SlotRange range) {
-    SlotRange assumed = session.assumedSlots();
-    return (assumed != null && range != null && !assumed.equals(range))
+  /// slots or placement rules than this member has, or wants keys tracked by a member that is not
+  /// primary.
+  private boolean isMisdirected(
+      CommandSpec spec, ServingState serving, @Nullable SlotRange range, PlacementRules rules) {
+    AssumedLayout assumed = session.assumedLayout();
+    return (assumed != null && range != null && !assumed.slots().equals(range))
+        || (assumed != null && assumed.rulesId() != rules.id())
         || (!isPrimary(serving) && spec.routing().request() == RequestPolicy.TRACKING);
   }
 

@@ -19,6 +19,7 @@ import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.key.Slot;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -94,7 +95,7 @@ public final class CrossShardRules {
   public static BitSet shards(List<Transaction.Queued> commands, Session session) {
     ClusterFacts facts = Objects.requireNonNull(session.server().cluster()).facts();
     BitSet shards = new BitSet();
-    for (int slot : slots(commands, false)) {
+    for (int slot : slots(commands, false, facts.rules())) {
       ShardFacts shard = facts.ofSlot(slot);
       if (shard != null) {
         shards.set(shard.number());
@@ -175,15 +176,21 @@ public final class CrossShardRules {
   ///
   /// @param onlyWrites whether to leave out the commands that cannot write
   static List<Integer> slots(
-      CommandSpec spec, Request request, Transaction transaction, boolean onlyWrites) {
+      CommandSpec spec,
+      Request request,
+      Transaction transaction,
+      boolean onlyWrites,
+      PlacementRules rules) {
     return slots(
         spec.handler() == FlowHandler.EXEC
             ? transaction.queued()
             : List.of(new Transaction.Queued(spec, request)),
-        onlyWrites);
+        onlyWrites,
+        rules);
   }
 
-  private static List<Integer> slots(List<Transaction.Queued> commands, boolean onlyWrites) {
+  private static List<Integer> slots(
+      List<Transaction.Queued> commands, boolean onlyWrites, PlacementRules rules) {
     List<Integer> slots = new ArrayList<>();
     KeyPositions positions = new KeyPositions();
     for (Transaction.Queued each : commands) {
@@ -192,7 +199,7 @@ public final class CrossShardRules {
           && each.spec().hasKeys()
           && each.spec().keys(each.request(), positions)) {
         for (int i = 0; i < positions.count(); i++) {
-          slots.add(KeySlot.of(each.request(), positions.word(i)));
+          slots.add(KeySlot.of(each.request(), positions.word(i), rules));
         }
       }
     }
@@ -200,19 +207,24 @@ public final class CrossShardRules {
   }
 
   /// Whether a primary with these slots can execute a request by itself.
-  static boolean fits(CommandSpec spec, Request request, Transaction transaction, SlotRange own) {
+  static boolean fits(
+      CommandSpec spec,
+      Request request,
+      Transaction transaction,
+      SlotRange own,
+      PlacementRules rules) {
     boolean isAlone = own.count() == Slot.COUNT;
     boolean needsOthers;
     if (spec.handler() == FlowHandler.EXEC) {
       needsOthers =
           (isAlone ? isRefusedByOneShard(transaction) : reservesAllShards(transaction))
               || !transaction.watched().stream()
-                  .allMatch(each -> own.contains(Slot.of(each.key().array())));
+                  .allMatch(each -> own.contains(rules.slotOf(each.key())));
     } else {
       needsOthers =
           isAlone ? isRefusedByOneShard(spec, request) : ShardStrategy.usesAllShards(spec, request);
     }
     return !needsOthers
-        && slots(spec, request, transaction, false).stream().allMatch(own::contains);
+        && slots(spec, request, transaction, false, rules).stream().allMatch(own::contains);
   }
 }

@@ -97,7 +97,7 @@ record ExecPlacement(Transaction transaction, int slot, ClusterFacts facts, Orig
     ShardFacts shard = shardOfKeys();
     return shard != null
         && !transaction.queues(CrossShardRules::needsAllShards)
-        && CrossShardRules.fits(exec, request, transaction, shard.range());
+        && CrossShardRules.fits(exec, request, transaction, shard.range(), facts.rules());
   }
 
   private Route inOneShard() {

@@ -21,9 +21,11 @@ record HomeSelection(ClusterFacts facts, Origin origin) {
     if (!facts.coversAllSlots()) {
       return null;
     }
-    List<Integer> writes = CrossShardRules.slots(spec, request, transaction, true);
+    List<Integer> writes = CrossShardRules.slots(spec, request, transaction, true, facts.rules());
     List<Integer> slots =
-        writes.isEmpty() ? CrossShardRules.slots(spec, request, transaction, false) : writes;
+        writes.isEmpty()
+            ? CrossShardRules.slots(spec, request, transaction, false, facts.rules())
+            : writes;
     ShardFacts home = byKeys(slots, CrossShardRules.runsScript(spec, transaction));
     if (localCoordinator(home) == null && !writes.stream().allMatch(home.range()::contains)) {
       home = Objects.requireNonNullElse(anyWritableLocalShard(), home);

@@ -63,7 +63,7 @@ final class NodePortRouter {
     }
     Route route = order.admit(placed, spec, facts);
     if (route instanceof Route.Local local
-        && keySlot.needsSeveralSlots(spec, request, transaction, slot)
+        && keySlot.needsSeveralSlots(spec, request, transaction, slot, facts.rules())
         && !spec.routing().request().isLocal()) {
       member(local).traffic().countMultiSlot(); // a primary elsewhere counts for itself
     }

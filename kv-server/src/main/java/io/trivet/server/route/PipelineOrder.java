@@ -77,9 +77,11 @@ final class PipelineOrder {
         : route instanceof Route.Coordinate;
   }
 
-  /// Whether the order holds across shards too.
+  /// Whether the order holds across shards too. The client of a shard port sees only one shard.
   private boolean isStrict() {
-    return hasScript || config.get(ClusterOptions.FORWARD_ORDERING) == ForwardOrdering.STRICT;
+    return hasScript
+        || !session.isOnOwnPort()
+        || config.get(ClusterOptions.FORWARD_ORDERING) == ForwardOrdering.STRICT;
   }
 
   /// Whether the request uses a forwarding connection of its own.

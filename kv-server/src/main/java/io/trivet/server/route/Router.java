@@ -17,6 +17,7 @@ import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.ServingState;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Decides where each request of one client is executed: [#route] is the only such decision.
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// | client | rules |
 /// |---|---|
 /// | of a single node or a standalone group | [RoleRules] |
-/// | of a shard port, or another node | [ClusterRules] |
+/// | of a shard port | [ClusterRules], then [ShardPortRouter] |
+/// | of another node | [ClusterRules] |
 /// | of the node port | [NodePortRouter], then [ClusterRules] if the member is local |
 ///
 /// It does no I/O and executes nothing. Limits of memory and disk are checked afterwards, by the
@@ -40,6 +42,7 @@ public final class Router {
 
   private final @Nullable ClusterRules cluster;
   private @Nullable NodePortRouter nodePort;
+  private @Nullable ShardPortRouter shardPort;
 
   /// The previous route, if it waited for a primary.
   private Route.Wait.@Nullable Primary waiting;
@@ -56,9 +59,20 @@ public final class Router {
     nodePort = new NodePortRouter(session, members, inFlight);
   }
 
+  /// From now on requests for keys that a placement rule has moved are forwarded.
+  ///
+  /// @param forwarders called before the first of them; returns null while the node cannot forward
+  public void forShardPort(Function<LocalShards, @Nullable InFlight> forwarders) {
+    shardPort = new ShardPortRouter(session, forwarders);
+  }
+
+  private NodePortRouter forwarding() {
+    return nodePort != null ? nodePort : Objects.requireNonNull(shardPort).remote();
+  }
+
   /// A request of the node port's client has written to a shard that [#route] did not name.
   public void wroteTo(int shard) {
-    Objects.requireNonNull(nodePort).wroteTo(shard);
+    forwarding().wroteTo(shard);
   }
 
   /// Routes a request again that a shard did not execute, because a split has changed its slots.
@@ -68,7 +82,7 @@ public final class Router {
   /// @return never a route to a local member; [Route.Wait.Primary] while a slot has no shard
   public Route reroute(
       CommandSpec spec, Request request, Transaction queue, SlotRange assumed, ClusterFacts facts) {
-    return Objects.requireNonNull(nodePort).reroute(spec, request, queue, assumed, facts);
+    return forwarding().reroute(spec, request, queue, assumed, facts);
   }
 
   /// A refusal by the session's member, in the words for the client's port.
@@ -134,7 +148,7 @@ public final class Router {
     if ((isRefused || spec.handler() == FlowHandler.EXEC) && isStandbyOfAll()) {
       session.stray().judged(spec, isRefused);
     }
-    return route;
+    return shardPort == null ? route : shardPort.route(route, spec, request);
   }
 
   /// Whether this is the standby's port of a cluster's only shard, which clients of Sentinel can

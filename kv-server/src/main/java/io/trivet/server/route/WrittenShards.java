@@ -47,7 +47,7 @@ final class WrittenShards {
         : !spec.hasKeys()) {
       addAll(facts);
     } else {
-      for (int slot : CrossShardRules.slots(spec, request, transaction, true)) {
+      for (int slot : CrossShardRules.slots(spec, request, transaction, true, facts.rules())) {
         add(Objects.requireNonNull(facts.ofSlot(slot)).number());
       }
     }

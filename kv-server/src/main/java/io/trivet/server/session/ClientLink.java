@@ -1,6 +1,5 @@
 package io.trivet.server.session;
 
-import io.trivet.raft.SlotRange;
 import io.trivet.server.view.ConnectionType;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -36,7 +35,7 @@ public interface ClientLink {
   }
 
   /// The slots that another node assumes the member to have; null if it names none.
-  default @Nullable SlotRange assumedSlots() {
+  default @Nullable AssumedLayout assumedLayout() {
     return null;
   }
 

@@ -1,12 +1,14 @@
 package io.trivet.server.session;
 
 import io.trivet.raft.SlotRange;
+import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.ClusterFacts;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.key.Slot;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,33 +31,37 @@ public final class KeySlot {
 
   /// A slot, [#NONE] or [#SEVERAL]. EXEC has the keys of all that is queued.
   ///
-  /// @param joined if given, the slots of a shard count as one: the first key's is told
-  public int of(
-      CommandSpec spec, Request request, Transaction transaction, @Nullable ClusterFacts joined) {
-    return of(spec, request, transaction, joined, null);
+  /// @param joined the slots of a shard count as one: the first key's is told
+  public int of(CommandSpec spec, Request request, Transaction transaction, ClusterFacts joined) {
+    return of(spec, request, transaction, joined.rules(), joined, null);
   }
 
   /// The same for a member that knows its own slots better than the facts do (E9).
   ///
+  /// @param joined null if each slot counts by itself
   /// @param own null if it does not
   public int of(
       CommandSpec spec,
       Request request,
       Transaction transaction,
+      PlacementRules rules,
       @Nullable ClusterFacts joined,
       @Nullable SlotRange own) {
     hasJoined = false;
     return spec.handler() == FlowHandler.EXEC
-        ? ofQueue(transaction, joined, own)
-        : ofRequest(spec, request, joined, own, NONE);
+        ? ofQueue(transaction, rules, joined, own)
+        : ofRequest(spec, request, rules, joined, own, NONE);
   }
 
   /// The same for all that is queued.
   private int ofQueue(
-      Transaction transaction, @Nullable ClusterFacts joined, @Nullable SlotRange own) {
+      Transaction transaction,
+      PlacementRules rules,
+      @Nullable ClusterFacts joined,
+      @Nullable SlotRange own) {
     int slot = NONE;
     for (Transaction.Queued queued : transaction.queued()) {
-      slot = ofRequest(queued.spec(), queued.request(), joined, own, slot);
+      slot = ofRequest(queued.spec(), queued.request(), rules, joined, own, slot);
     }
     return slot;
   }
@@ -63,12 +69,11 @@ public final class KeySlot {
   /// Whether the request for which [#of] last returned `slot` needs several slots to be in one
   /// shard. Watched keys count for EXEC; a command that can be partitioned does not.
   public boolean needsSeveralSlots(
-      CommandSpec spec, Request request, Transaction transaction, int slot) {
+      CommandSpec spec, Request request, Transaction transaction, int slot, PlacementRules rules) {
     if (spec.handler() == FlowHandler.EXEC) {
       return hasJoined
           || (slot >= 0
-              && transaction.watched().stream()
-                  .anyMatch(key -> Slot.of(key.key().array()) != slot));
+              && transaction.watched().stream().anyMatch(key -> rules.slotOf(key.key()) != slot));
     }
     return hasJoined && !transaction.isOpen() && !spec.isDivisible(request);
   }
@@ -77,6 +82,7 @@ public final class KeySlot {
   private int ofRequest(
       CommandSpec spec,
       Request request,
+      PlacementRules rules,
       @Nullable ClusterFacts joined,
       @Nullable SlotRange own,
       int known) {
@@ -85,9 +91,10 @@ public final class KeySlot {
           ? named(request, joined, own, known)
           : known;
     }
+    PlacementRules applied = spec.has(CommandFlag.PUBSUB) ? PlacementRules.NONE : rules;
     int slot = known;
     for (int i = 0; i < positions.count(); i++) {
-      int next = of(request, positions.word(i));
+      int next = of(request, positions.word(i), applied);
       if (slot == NONE) {
         slot = next;
       } else if (slot != next) {
@@ -122,11 +129,11 @@ public final class KeySlot {
   }
 
   /// The slot of one word.
-  public static int of(Request request, int word) {
+  public static int of(Request request, int word, PlacementRules rules) {
     byte[] heap = request.heap();
     long place = request.place(word);
     return heap == null
-        ? Slot.of(place, request.length(word))
-        : Slot.of(heap, (int) place, (int) place + request.length(word));
+        ? rules.slotOf(place, request.length(word))
+        : rules.slotOf(heap, (int) place, (int) place + request.length(word));
   }
 }

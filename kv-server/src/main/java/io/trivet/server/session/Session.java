@@ -1,6 +1,5 @@
 package io.trivet.server.session;
 
-import io.trivet.raft.SlotRange;
 import io.trivet.server.acl.Account;
 import io.trivet.server.acl.User;
 import io.trivet.server.command.CommandSpec;
@@ -28,6 +27,7 @@ import io.trivet.server.view.Download;
 import io.trivet.server.view.ReplyMode;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -81,6 +81,7 @@ public final class Session implements SessionAccess, Subscriber {
   private volatile boolean isHeld;
   private volatile @Nullable Tracker tracker;
   private boolean isErrorAnswered;
+  private long standbyRulesId = PlacementRules.ANY_ID;
   private volatile boolean isGone;
   private Runnable whenGone = () -> {};
   private Runnable whenTrackingIsSet = () -> {};
@@ -137,9 +138,18 @@ public final class Session implements SessionAccess, Subscriber {
     member = next;
   }
 
+  /// The placement rules by which the request was routed to a standby; else `ANY_ID`.
+  public long standbyRulesId() {
+    return standbyRulesId;
+  }
+
+  public void standbyRulesId(long id) {
+    standbyRulesId = id;
+  }
+
   /// The slots that another node assumes this member to have; null if it names none.
-  public @Nullable SlotRange assumedSlots() {
-    return link.assumedSlots();
+  public @Nullable AssumedLayout assumedLayout() {
+    return link.assumedLayout();
   }
 
   /// Whether it need not say who it is.

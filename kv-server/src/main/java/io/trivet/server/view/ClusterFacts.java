@@ -6,8 +6,10 @@ import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
+import io.trivet.storage.key.PlacementRules;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ public final class ClusterFacts {
   private final @Nullable ClusterMap map;
   private final List<ShardFacts> shards;
   private final Set<NodeId> heard;
+  private final PlacementRules rules;
   private final int layout;
   private final boolean coversAllSlots;
   private final @Nullable ShardFacts[] ofSlot = new ShardFacts[SlotRange.SLOTS];
@@ -40,7 +43,8 @@ public final class ClusterFacts {
         Arrays.fill(ofSlot, range.first(), range.last() + 1, facts);
       }
     }
-    this.layout = shards.stream().map(each -> each.shard().slots()).toList().hashCode();
+    this.rules = shards.isEmpty() ? PlacementRules.NONE : shards.getFirst().rules();
+    this.layout = Objects.hash(shards.stream().map(each -> each.shard().slots()).toList(), rules);
     this.coversAllSlots =
         shards.stream()
                 .flatMap(each -> each.shard().slots().stream())
@@ -49,7 +53,18 @@ public final class ClusterFacts {
             == SlotRange.SLOTS;
   }
 
-  /// A hash of how the slots are divided among the shards. A split changes it.
+  /// The newest placement rules that a primary announces; those of the map if none is heard.
+  public PlacementRules rules() {
+    return rules;
+  }
+
+  /// The later of those and the map's, which a restored cluster may not have reached.
+  public PlacementRules newestRules() {
+    return map == null ? rules : rules.orNewer(RulesSetting.of(map));
+  }
+
+  /// A hash of how the keys are divided among the shards. A split changes it, and so do the
+  /// [#rules].
   public int layout() {
     return layout;
   }
@@ -73,6 +88,11 @@ public final class ClusterFacts {
   /// only when it and every shard have committed peer version 3, and never loses it.
   public boolean hasCrossShardTransactions() {
     return map != null && map.isElastic();
+  }
+
+  /// Whether all nodes know placement rules (ADR 0131).
+  public boolean allowsPlacementRules() {
+    return map != null && map.isElastic() && map.peerVersion() >= PeerVersions.WITH_LARGE_REQUESTS;
   }
 
   /// All shards, by number.

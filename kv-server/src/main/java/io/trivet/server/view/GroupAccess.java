@@ -7,6 +7,7 @@ import io.trivet.raft.SlotRange;
 import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.receipt.PrimaryReceipts;
 import io.trivet.server.replication.JoinCounts;
+import io.trivet.storage.key.PlacementRules;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
@@ -101,4 +102,9 @@ public interface GroupAccess {
 
   /// The group's policy; null for a single node.
   @Nullable PolicyControl policies();
+
+  /// The committed placement rules with which this member last began to serve as primary.
+  default PlacementRules epochRules() {
+    return PlacementRules.NONE;
+  }
 }

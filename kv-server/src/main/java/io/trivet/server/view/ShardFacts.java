@@ -3,6 +3,7 @@ package io.trivet.server.view;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.MapShard;
+import io.trivet.storage.key.PlacementRules;
 import java.util.List;
 
 /// Who serves a shard, as far as this node has heard.
@@ -19,6 +20,7 @@ import java.util.List;
 /// @param isReported whether the primary is silent here, and a third node hears that it serves
 /// @param unservedSinceNs when it was last known to be served, on the node's monotonic clock; not
 ///   before the node knew of it and took clients. Of no meaning while it is served
+/// @param rules by which this node routes keys to it; the same for all shards
 public record ShardFacts(
     MapShard shard,
     String id,
@@ -28,7 +30,8 @@ public record ShardFacts(
     List<ShardMember> readable,
     boolean isServed,
     boolean isReported,
-    long unservedSinceNs) {
+    long unservedSinceNs,
+    PlacementRules rules) {
 
   public ShardFacts {
     standbys = List.copyOf(standbys);

@@ -1,11 +1,18 @@
 package io.trivet.server.view;
 
+import io.trivet.storage.key.PlacementRules;
+
 /// Numbers about the data: keys, memory, log and checkpoints.
 ///
 /// Threads: any; the numbers are those of about now.
 public interface StorageFacts {
   /// How many numbered databases there are.
   int databases();
+
+  /// The rules under which this copy stores its keys now.
+  default PlacementRules placementRules() {
+    return PlacementRules.NONE;
+  }
 
   /// Keys of a database, in memory or on disk only.
   long keys(int database);

@@ -34,6 +34,9 @@ final class SimClient {
   private final Map<SimRequest, Integer> portsInFlight = new LinkedHashMap<>();
   private int port;
 
+  /// In place of the groups' keys; their shards change, so only the history checks them.
+  private List<Bytes> movingKeys = List.of();
+
   /// @param group whose keys it uses; on a node port it uses those of all shards
   SimClient(SimulatedGroup group, @Nullable SimulatedCluster cluster, boolean usesNodePort) {
     this.group = group;
@@ -43,6 +46,13 @@ final class SimClient {
     this.usesNodePort = usesNodePort;
     this.paceNs = world.between(8 * MS, 48 * MS);
     this.port = anyPort();
+  }
+
+  /// A client of the node ports for keys that placement rules move.
+  static SimClient ofMovingKeys(SimulatedCluster cluster, List<Bytes> keys) {
+    SimClient client = new SimClient(cluster.groups.getFirst(), cluster, true);
+    client.movingKeys = keys;
+    return client;
   }
 
   /// Whether a node port owes it a reply.
@@ -90,7 +100,7 @@ final class SimClient {
       key = world.chance(40) ? key : anyKey();
       SimRequest request = newRequest(key);
       int asked = movedKeys.getOrDefault(key, port);
-      if (cluster != null) {
+      if (cluster != null && movingKeys.isEmpty()) {
         request.whenAnswered = () -> cluster.watch.answered(asked, request);
       }
       portsInFlight.put(request, asked);
@@ -103,7 +113,7 @@ final class SimClient {
     SimulatedGroup owner = cluster == null ? group : cluster.ownerOf(key);
     owner.changeAside(count);
     SimServer any = owner.copy(machines.any().index).server();
-    if (any != null && world.chance(20 * count)) {
+    if (any != null && movingKeys.isEmpty() && world.chance(20 * count)) {
       connection(readers, any.port(), true).send(List.of(new SimRequest(SimRequest.read(key))));
     }
   }
@@ -124,6 +134,9 @@ final class SimClient {
   }
 
   private Bytes anyKey() {
+    if (!movingKeys.isEmpty()) {
+      return movingKeys.get(world.random.nextInt(movingKeys.size()));
+    }
     SimulatedGroup owner =
         usesNodePort ? cluster.groups.get(world.random.nextInt(cluster.groups.size())) : group;
     return owner.key(world.random.nextInt(SimulatedGroup.KEYS));

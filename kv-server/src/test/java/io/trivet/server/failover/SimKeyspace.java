@@ -11,6 +11,7 @@ import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.member.Storage;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.CollectionType;
@@ -61,6 +62,9 @@ final class SimKeyspace {
       try {
         changeAside(server.group().world.random.split());
         storage.log().endBatch();
+      } catch (ReservedException _) {
+        txn.commit(); // a real client would wait
+        txn.unlock();
       } catch (CorruptStoreException | LogFailedException _) {
         // The storage has reported it to the member.
       } catch (IOException e) {

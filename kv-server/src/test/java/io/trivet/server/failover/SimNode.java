@@ -265,7 +265,7 @@ final class SimNode implements MemberRunner {
         tenures.add(new Tenure(shard, Objects.requireNonNull(server.access().facts()).epoch()));
       }
     });
-    return new Served(tenures, host.served().copies());
+    return new Served(tenures, host.served().copies(), List.of(), List.of(), host.served().rules());
   }
 
   @Override

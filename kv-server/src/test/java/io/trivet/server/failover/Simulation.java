@@ -164,6 +164,12 @@ final class Simulation {
     }
   }
 
+  /// Runs one more client.
+  void start(SimClient client) {
+    clients.add(client);
+    client.run();
+  }
+
   private void recover() throws IOException {
     machines.areClientsHeld = false;
     groups.stream().filter(SimulatedGroup::isHopeful).forEach(group -> group.recover(this));
@@ -183,7 +189,8 @@ final class Simulation {
     }
   }
 
-  private boolean hasLostShard() {
+  /// Whether all copies of some shard may have lost what they acknowledged.
+  boolean hasLostShard() {
     return groups.stream().anyMatch(group -> !group.isDormant() && !group.isHopeful());
   }
 

@@ -29,7 +29,7 @@ final class ForwardPortTest {
     EmbeddedChannel channel = new EmbeddedChannel();
     new ForwardPort(new PeerVersions(2, 3)).protocol().acceptor().accept(channel);
     channel.writeInbound(
-        new Greeting(version, Greeting.NODE, 2, null, false, LostRequests.NONE).encode());
+        new Greeting(version, Greeting.NODE, 2, null, 0, false, LostRequests.NONE).encode());
     ByteBuf said = channel.readOutbound();
     assertThat(said.toString(StandardCharsets.US_ASCII)).startsWith(answer);
     assertThat(channel.isOpen()).isFalse();
@@ -44,7 +44,7 @@ final class ForwardPortTest {
     EmbeddedChannel channel = new EmbeddedChannel();
     port.protocol().acceptor().accept(channel);
     channel.writeInbound(
-        new Greeting(3, Greeting.NODE, 2, null, false, LostRequests.NONE).encode());
+        new Greeting(3, Greeting.NODE, 2, null, 0, false, LostRequests.NONE).encode());
     ByteBuf said = channel.readOutbound();
     assertThat(said.toString(StandardCharsets.US_ASCII)).startsWith("-CLUSTERDOWN");
   }
@@ -54,7 +54,7 @@ final class ForwardPortTest {
   @CsvSource({"3, 1, true", "3, 0, false", "2, 1, false"})
   void onlyAShardOfVersion3AnswersWithAWelcome(int version, String digit, boolean expected) {
     String host = digit.repeat(Greeting.NODE.length());
-    Greeting greeting = new Greeting(version, host, 2, null, false, LostRequests.NONE);
+    Greeting greeting = new Greeting(version, host, 2, null, 0, false, LostRequests.NONE);
 
     assertThat(greeting.expectsWelcome()).isEqualTo(expected);
   }
@@ -63,17 +63,17 @@ final class ForwardPortTest {
   void slotsAndModeAreDeclaredFromVersion3On() {
     SlotRange slots = new SlotRange(5, 16_383);
     LostRequests lost = new LostRequests(7, 9);
-    ByteBuf old = new Greeting(2, Greeting.NODE, 2, slots, false, LostRequests.NONE).encode();
-    ByteBuf bytes = new Greeting(3, Greeting.NODE, 2, slots, true, lost).encode();
+    ByteBuf old = new Greeting(2, Greeting.NODE, 2, slots, 0, false, LostRequests.NONE).encode();
+    ByteBuf bytes = new Greeting(3, Greeting.NODE, 2, slots, 0, true, lost).encode();
 
     assertThat(old.readableBytes()).isEqualTo(46);
     assertThat(Greeting.decode(old))
-        .isEqualTo(new Greeting(2, Greeting.NODE, 2, null, false, LostRequests.NONE));
+        .isEqualTo(new Greeting(2, Greeting.NODE, 2, null, 0, false, LostRequests.NONE));
     assertThat(ByteBufUtil.hexDump(bytes, 46, 21))
         .isEqualTo("00053fff01" + "0000000000000007" + "0000000000000009");
     assertThat(Greeting.decode(bytes.slice(0, 66))).isNull();
     assertThat(Greeting.decode(bytes))
-        .isEqualTo(new Greeting(3, Greeting.NODE, 2, slots, true, lost));
+        .isEqualTo(new Greeting(3, Greeting.NODE, 2, slots, 0, true, lost));
   }
 
   @ParameterizedTest
@@ -83,7 +83,7 @@ final class ForwardPortTest {
     new ForwardPort(PeerVersions.KNOWN).protocol().acceptor().accept(channel);
 
     channel.writeInbound(
-        new Greeting(3, Greeting.NODE, 2, null, false, LostRequests.NONE)
+        new Greeting(3, Greeting.NODE, 2, null, 0, false, LostRequests.NONE)
             .encode()
             .setByte(offset, value));
 

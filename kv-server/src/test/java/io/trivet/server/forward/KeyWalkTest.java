@@ -12,6 +12,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.server.view.ShardMember;
+import io.trivet.storage.key.PlacementRules;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -74,7 +75,9 @@ final class KeyWalkTest {
     for (List<SlotRange> slots : ranges) {
       MapShard shard = MapShard.of(shards.size() + 1, slots, List.of(NODE), List.of());
       ShardMember member = new ShardMember("", node, address);
-      shards.add(new ShardFacts(shard, "", 1, member, List.of(), List.of(), true, false, 0));
+      shards.add(
+          new ShardFacts(
+              shard, "", 1, member, List.of(), List.of(), true, false, 0, PlacementRules.NONE));
     }
     return new ClusterFacts(null, shards, Set.of());
   }

@@ -64,7 +64,8 @@ final class MultiplexingLimitsTest {
 
   private ByteBuf greeting() {
     int version = PeerVersions.KNOWN.newest();
-    return new Greeting(version, members.shard(2).id(), 2, null, true, LostRequests.NONE).encode();
+    return new Greeting(version, members.shard(2).id(), 2, null, 0, true, LostRequests.NONE)
+        .encode();
   }
 
   @AfterEach

@@ -89,7 +89,7 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
 
   /// Lets a key leave memory, whoever waits for it.
   public void forget(String key) {
-    residence.discard(0, Bytes.utf8(key));
+    residence.discard(0, Slot.of(Bytes.utf8(key).array()), Bytes.utf8(key));
   }
 
   /// Makes a key unreadable.

@@ -8,6 +8,7 @@ import io.trivet.storage.keyspace.DroppedSlots;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.PendingTransfers;
 import io.trivet.storage.keyspace.PinnedRows;
+import io.trivet.storage.keyspace.RuleHistory;
 import io.trivet.storage.keyspace.StagingBacklog;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
@@ -105,6 +106,7 @@ public final class Checkpointer {
   private final StaleExpiries staleExpiries;
   private final LargeStringWalk strings;
   private final DroppedSlots droppedSlots;
+  private final RuleHistory ruleHistory;
   private final PendingTransfers transfers;
   private final StagingBacklog staging;
   private final DroppedRows droppedRows;
@@ -173,6 +175,7 @@ public final class Checkpointer {
     this.staleExpiries = new StaleExpiries(this.store, residence);
     this.strings = new LargeStringWalk(this.store, residence);
     this.droppedSlots = keyspace.droppedSlots();
+    this.ruleHistory = keyspace.ruleHistory();
     this.transfers = keyspace.transfers();
     this.staging = keyspace.stagingBacklog();
     this.droppedRows = new DroppedRows(this.store);
@@ -608,7 +611,8 @@ public final class Checkpointer {
             log.lastEpoch(),
             databases.spaces(),
             nextSlots,
-            manifest.rowVersion());
+            manifest.rowVersion(),
+            ruleHistory.at(nextRedo));
     next.write(batch.rows());
     noteStored(databases.version());
     store.write(batch.rows());
@@ -620,6 +624,7 @@ public final class Checkpointer {
     long lasting = Math.max(0, report.entries() - 2 * meter.deletions());
     pace.completed(nextRedo - redoSequence(), report.bytes(), source.takeChanges(), lasting);
     manifest = next;
+    ruleHistory.prune(nextRedo);
     lastReport = report;
     listener.completed(report);
     requests.complete(report);

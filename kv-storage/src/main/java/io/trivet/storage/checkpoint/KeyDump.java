@@ -3,6 +3,7 @@ package io.trivet.storage.checkpoint;
 import io.trivet.storage.effect.EffectWriter;
 import io.trivet.storage.frame.FrameWriter;
 import io.trivet.storage.key.KeyHash;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.PendingTransfers.Name;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// like a checkpoint's: replaying the WAL from before the first frame to after the last gives an
 /// exact copy (I11). Flushed databases and dropped slots are left out.
 ///
+/// The first frame has the placement rules, if there are any. The dump is void if they change.
+///
 /// A rename by reference cannot be replayed if its source was dumped later. So a target that the
 /// walk has passed is dumped again at the end, and the replay skips that rename.
 ///
@@ -56,6 +59,8 @@ public final class KeyDump implements AutoCloseable {
   /// The targets that get a frame each; null during the walk.
   private @Nullable Iterator<Name> repeated;
 
+  private final PlacementRules rules;
+  private boolean needsRules;
   private boolean isDone;
 
   // The walk goes by slot, then by space, then by hash order.
@@ -67,6 +72,8 @@ public final class KeyDump implements AutoCloseable {
 
   public KeyDump(Keyspace keyspace) {
     this.keyspace = keyspace;
+    this.rules = keyspace.rules();
+    this.needsRules = !rules.equals(PlacementRules.NONE);
     this.encoder = new EntryEncoder(keyspace, effects);
     this.stopListening = keyspace.transfers().onTarget(this::noteTarget);
   }
@@ -84,7 +91,7 @@ public final class KeyDump implements AutoCloseable {
     frame.begin(0);
     effects.begin();
     while (!isDone) {
-      long version = slot < Slot.COUNT ? step() : repeatTargets();
+      long version = needsRules ? writeRules() : slot < Slot.COUNT ? step() : repeatTargets();
       if (frame.payloadBytes() > 0) {
         frame.sum();
         frame.seal(version, EPOCH, 0, version);
@@ -107,6 +114,13 @@ public final class KeyDump implements AutoCloseable {
     stopListening.run();
     frame.close();
     encoder.close();
+  }
+
+  /// The rules are no entry, so any version will do.
+  private long writeRules() {
+    effects.setRules(rules.toString());
+    needsRules = false;
+    return 1;
   }
 
   /// Writes some keys, or moves on; returns their version.

@@ -7,6 +7,7 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.EntryRow;
@@ -166,7 +167,7 @@ public final class CacheWalk {
       return List.of();
     } catch (ColdMissException e) {
       return e.keys();
-    } catch (SlotDroppedException e) {
+    } catch (SlotDroppedException | ReservedException e) {
       return List.of();
     } finally {
       txn.commit();

@@ -112,7 +112,7 @@ public final class Residence {
   /// The name of a word in native memory that may be a key of a numbered database, if only the
   /// store can tell; else null, and also if its slot is not free.
   public @Nullable ColdKey guess(int database, long address, int length) {
-    int slot = Slot.of(address, length);
+    int slot = keyspace.slotOf(address, length);
     if (!keyspace.locks().tryLock(slot)) {
       return null;
     }
@@ -218,23 +218,23 @@ public final class Residence {
   /// Lets a key not leave memory until [#release] was called as often: who has it read may have to
   /// wait for others, too.
   public void keep(Bytes key) {
-    keyspace.kept().add(Slot.of(key.array()), hash(key), 1);
+    keyspace.kept().add(keyspace.slotOf(key), hash(key), 1);
   }
 
   /// [#keep(Bytes)], and the blocks that are named too. Other blocks of a stream may still go.
   public void keep(ColdKey key) {
-    keep(key.key());
+    keyspace.kept().add(key.slot(), hash(key.key()), 1);
     key.blocks().forEach(Page::pin);
   }
 
   /// Takes one call of [#keep(Bytes)] back.
   public void release(Bytes key) {
-    keyspace.kept().add(Slot.of(key.array()), hash(key), -1);
+    keyspace.kept().add(keyspace.slotOf(key), hash(key), -1);
   }
 
   /// Takes one call of [#keep(ColdKey)] back.
   public void release(ColdKey key) {
-    release(key.key());
+    keyspace.kept().add(key.slot(), hash(key.key()), -1);
     key.blocks().forEach(Page::unpin);
   }
 
@@ -344,8 +344,7 @@ public final class Residence {
 
   /// Forgets what memory knows of a key, changes that the store does not have included: whoever
   /// asks for it next reads the store. No checkpoint is under way in its slot.
-  public void discard(int space, Bytes key) {
-    int slot = Slot.of(key.array());
+  public void discard(int space, int slot, Bytes key) {
     long block = Math.max(1, key.length());
     long address = Native.allocate(block);
     keyspace.locks().lock(slot);

@@ -2,7 +2,6 @@ package io.trivet.storage.draft;
 
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.event.KeyEventListener;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
@@ -13,7 +12,7 @@ import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Lets a handler use keys of several shards (ADR 0094).
@@ -31,12 +30,12 @@ public final class Borrowing {
 
   private final Draft draft;
   private final Reservation holder;
-  private final IntPredicate ownsSlot;
+  private final Predicate<Bytes> ownsKey;
 
-  public Borrowing(Draft draft, Reservation holder, IntPredicate ownsSlot) {
+  public Borrowing(Draft draft, Reservation holder, Predicate<Bytes> ownsKey) {
     this.draft = draft;
     this.holder = holder;
-    this.ownsSlot = ownsSlot;
+    this.ownsKey = ownsKey;
   }
 
   /// A copy of a key as the draft has left it, existing or not.
@@ -66,7 +65,7 @@ public final class Borrowing {
     Claims foreign = new Claims();
     parts.forEach(part -> foreign.addAll(changedKeys(part, false)));
     DraftEditor editor = new DraftEditor(txn);
-    editor.borrow(parts, ownsSlot);
+    editor.borrow(parts, ownsKey);
     List<DraftPart> changes = new ArrayList<>();
     R value =
         draft.run(
@@ -127,6 +126,6 @@ public final class Borrowing {
   }
 
   private boolean owns(Bytes key) {
-    return ownsSlot.test(Slot.of(key.array()));
+    return ownsKey.test(key);
   }
 }

@@ -2,6 +2,7 @@ package io.trivet.storage.draft;
 
 import io.trivet.storage.Invariant;
 import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
@@ -151,14 +152,16 @@ public final class Draft implements AutoCloseable {
     editor.skipSlotsBefore(firstSlot);
     lock(txn, holder, scope);
     Stream<Integer> indexes =
-        Stream.concat(indexesFrom(firstSlot), indexesOf(scope.keys().keySet().stream()));
+        Stream.concat(
+            indexesFrom(firstSlot, txn.keyspace().rules()),
+            indexesOf(scope.keys().keySet().stream()));
     return editor.step(scope, partsAt(indexes), work, part -> save(part, holder, editor));
   }
 
   /// The indexes of the parts that change this slot or a higher one.
-  private Stream<Integer> indexesFrom(int slot) {
+  private Stream<Integer> indexesFrom(int slot, PlacementRules rules) {
     for (DraftPart part : parts.subList(lastSlots.size(), parts.size())) {
-      lastSlots.add(IntStream.of(changedBy(part).slots()).max().orElse(0));
+      lastSlots.add(IntStream.of(changedBy(part).slots(rules)).max().orElse(0));
     }
     return IntStream.range(0, parts.size()).filter(i -> lastSlots.get(i) >= slot).boxed();
   }
@@ -181,7 +184,7 @@ public final class Draft implements AutoCloseable {
       Supplier<R> work,
       Consumer<DraftPart> changes) {
     Claims used = changesDatabases ? Claims.ofShard(LockMode.EXCLUSIVE) : scope;
-    lock(txn, holder, used, foreign.slots());
+    lock(txn, holder, used, foreign.slots(txn.keyspace().rules()));
     Claims visible = foreign.keys().isEmpty() ? used : new Claims().addAll(used).addAll(foreign);
     return editor.step(visible, partsIn(used), work, changes);
   }
@@ -225,7 +228,7 @@ public final class Draft implements AutoCloseable {
       txn.lockAll();
       return;
     }
-    int[] slots = needed.slots(more);
+    int[] slots = needed.slots(txn.keyspace().rules(), more);
     txn.lock(slots, slots.length);
   }
 

@@ -2,6 +2,7 @@ package io.trivet.storage.draft;
 
 import io.trivet.storage.Invariant;
 import io.trivet.storage.effect.CorruptEffectException;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.Reservation;
@@ -38,8 +39,12 @@ public final class DraftBatches {
   private final Reservation holder;
   private final Iterator<DraftChange> unread;
 
-  /// Null for all slots.
-  private final int @Nullable [] slots;
+  private final boolean changesRules;
+
+  /// Null once [#slots] is set, or if the draft needs all slots.
+  private @Nullable Claims changedKeys;
+
+  private int @Nullable [] slots;
 
   /// The changes from the position on, as far as they are decoded.
   private final List<DraftChange> decoded = new ArrayList<>();
@@ -55,11 +60,12 @@ public final class DraftBatches {
         holder.holds(changed), "a draft uses unreserved keys", changed.keys().size(), 0);
     this.holder = holder;
     this.unread = DraftChange.allOf(parts);
-    this.slots = changed.shard() == null ? slotsOf(changed) : null;
+    this.changedKeys = changed.shard() == null ? changed : null;
+    this.changesRules = changed.shard() != null && parts.stream().anyMatch(DraftPart::setsRules);
   }
 
-  private static int[] slotsOf(Claims changed) {
-    int[] all = changed.slots(TransactionRecords.SLOT, TransactionRecords.PROGRESS_SLOT);
+  private static int[] slotsOf(Claims changed, PlacementRules rules) {
+    int[] all = changed.slots(rules, TransactionRecords.SLOT, TransactionRecords.PROGRESS_SLOT);
     return all.length > Slot.COUNT ? Arrays.stream(all).distinct().toArray() : all;
   }
 
@@ -90,6 +96,10 @@ public final class DraftBatches {
   /// @throws ColdMissException if something must be loaded first
   public boolean applyNext(OwnedTxn txn, long maxBytes) {
     txn.actFor(holder);
+    if (changedKeys != null) {
+      slots = slotsOf(changedKeys, txn.keyspace().rules());
+      changedKeys = null;
+    }
     if (slots == null) {
       txn.lockAll();
     } else {
@@ -101,7 +111,11 @@ public final class DraftBatches {
 
     planner.requireResident();
     appliedCount = editor.applyBatch(this::change, maxCount);
-    return change(appliedCount) == null;
+    boolean isLast = change(appliedCount) == null;
+    if (!isLast || changesRules) {
+      editor.hideFromBlockedClients(); // after a change of rules, they must be routed again
+    }
+    return isLast;
   }
 
   private int plan(BatchPlanner planner) {

@@ -135,7 +135,7 @@ final class DraftCodec {
   private static DraftPart checked(DraftPart part) {
     Set<Map.Entry<Integer, Bytes>> keys = new HashSet<>();
     part.forEachEffect(effect -> {
-      if (!(effect instanceof EffectRecord.AssignSpace)) {
+      if (!(effect instanceof EffectRecord.AssignSpace || part.setsRules())) {
         keys.add(Map.entry(effect.space(), effect.key()));
       }
     });

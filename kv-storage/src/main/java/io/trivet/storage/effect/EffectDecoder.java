@@ -108,6 +108,7 @@ public final class EffectDecoder {
       case DIGEST_MARK -> new EffectRecord.DigestMark(digestRange());
       case DIGEST_SUM -> new EffectRecord.DigestSum(varLong(), varLong(), payload.getLong());
       case KEEP_SLOTS -> keepSlots();
+      case SET_RULES -> new EffectRecord.SetRules(bytes());
       case DEPENDS_ON -> new EffectRecord.DependsOn(integer(), integer(), varLong());
     };
   }

@@ -133,6 +133,19 @@ public sealed interface EffectRecord {
     }
   }
 
+  /// Later frames use other placement rules. No existing key gets another slot by them.
+  record SetRules(Bytes text) implements EffectRecord {
+    @Override
+    public int space() {
+      return 0;
+    }
+
+    @Override
+    public Bytes key() {
+      return Bytes.EMPTY;
+    }
+  }
+
   /// The keys of all other slots are gone, in every space but that of the function libraries.
   ///
   /// @param split the cause; null if the primary no longer knew it

@@ -31,6 +31,7 @@ package io.trivet.storage.effect;
 ///  KEEP_SLOTS      from varlong | to varlong | split u8, and if that is 1, all as varlong:
 ///                  parent | child | parent's from | child's from | child's to | sequence
 ///  DEPENDS_ON      shard varlong | epoch varlong | sequence varlong    (from peer version 3 on)
+///  SET_RULES       text, see PlacementRules   (from peer version 4 on)
 /// ```
 ///
 /// The second form is for a key that the frame has named before, with its space: the effects of a
@@ -43,6 +44,9 @@ package io.trivet.storage.effect;
 ///
 /// KEEP_SLOTS has the same form. It drops all keys outside the slots `[from, to)`, and only a split
 /// writes it ([ShardSplit]).
+///
+/// SET_RULES has that form and begins its frame. It gives the keys of all later frames their slots,
+/// and its own frame changes no key of a database.
 ///
 /// DEPENDS_ON has that form too, and changes nothing. It may be anywhere in a frame, and names a
 /// position in another shard's WAL without which a restore omits this frame (T13).
@@ -81,7 +85,8 @@ public enum EffectType {
   TRANSFER(26),
   DEPENDS_ON(27),
   APPEND_CHUNK(28),
-  HASH_WATERMARK(29);
+  HASH_WATERMARK(29),
+  SET_RULES(30);
 
   /// Is added to the code where the key is one that the frame has named before.
   static final int NAMED_BEFORE = 0x80;
@@ -106,6 +111,11 @@ public enum EffectType {
   /// Whether a frame whose payload begins with this byte drops slots.
   public static boolean isKeepSlots(byte first) {
     return first == KEEP_SLOTS.code;
+  }
+
+  /// Whether a frame whose payload begins with this byte changes the placement rules.
+  public static boolean isSetRules(byte first) {
+    return first == SET_RULES.code;
   }
 
   static boolean isCode(int code) {

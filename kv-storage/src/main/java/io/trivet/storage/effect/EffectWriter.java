@@ -60,6 +60,15 @@ public final class EffectWriter {
     start(EffectType.DELETE, key, 0);
   }
 
+  /// Deletes a key that no other effect of the frame names.
+  public void delete(int space, Bytes key) {
+    ensureRoom(key.length());
+    frame.putByte(EffectType.DELETE.code());
+    frame.putVarLong(space);
+    put(key);
+    keys++;
+  }
+
   /// Deletes a key that the frame has named: this always fits.
   public void deleteEmptied(FrameKey key) {
     name(EffectType.DELETE, key);
@@ -233,6 +242,11 @@ public final class EffectWriter {
   public void assignSpace(int space, int database) {
     startWithoutKey(EffectType.ASSIGN_SPACE, space);
     frame.putVarLong(database);
+  }
+
+  public void setRules(String text) {
+    startWithoutKey(EffectType.SET_RULES, 0);
+    put(Bytes.utf8(text));
   }
 
   public void keepSlots(SlotSpan slots, @Nullable ShardSplit split) {

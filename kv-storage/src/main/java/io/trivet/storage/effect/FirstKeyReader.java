@@ -70,7 +70,7 @@ public final class FirstKeyReader {
   /// Returns false for an effect whose key means nothing.
   private boolean readElement(EffectType type) {
     switch (type) {
-      case ASSIGN_SPACE, DIGEST_MARK, DIGEST_SUM, KEEP_SLOTS, DEPENDS_ON -> {
+      case ASSIGN_SPACE, DIGEST_MARK, DIGEST_SUM, KEEP_SLOTS, SET_RULES, DEPENDS_ON -> {
         return false;
       }
       case HASH_PUT, HASH_REMOVE, SET_ADD, SET_REMOVE, ZSET_REMOVE -> elementLength = length();

@@ -2,6 +2,7 @@ package io.trivet.storage.image;
 
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.DiskFile;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.log.LogPin;
 import io.trivet.storage.member.DumpFile;
 import io.trivet.storage.member.Storage;
@@ -48,7 +49,11 @@ public final class DumpImage implements PinnedImage {
     try {
       file = directory.create(name);
       directory.delete(name);
+      PlacementRules rules = storage.keyspace().rules();
       DumpFile.write(storage, begun, file, storage.diskReserve()::spareBytes);
+      if (!rules.equals(storage.keyspace().rules())) {
+        throw new VoidImageException("the placement rules changed during the dump");
+      }
       if (pin.isExpired()) {
         throw new VoidImageException(
             "more was written during the dump than the WAL in memory holds. Raise log-ring-size and"

@@ -7,6 +7,8 @@ import java.nio.ByteOrder;
 
 /// The hash slot of a key: CRC-16 of the key, or of its hash tag, modulo 16384 (Redis Cluster
 /// specification, "Hash tags"; CRC-16/XMODEM: polynomial 0x1021, initial value 0).
+///
+/// A stored key may have another slot: see [PlacementRules#slotOf].
 public final class Slot {
 
   /// Persistent: never change. Clients compute it too.
@@ -77,8 +79,19 @@ public final class Slot {
 
   /// Whether these bytes hold a hash tag, so that all keys that begin with them share their slot.
   public static boolean hasTag(byte[] prefix) {
-    int open = indexOf('{', prefix, 0, prefix.length);
-    return open >= 0 && indexOf('}', prefix, open + 1, prefix.length) > open + 1;
+    return hasTag(prefix, 0, prefix.length);
+  }
+
+  /// Whether the key in the bytes `[from, to)` has a hash tag.
+  static boolean hasTag(byte[] bytes, int from, int to) {
+    int open = indexOf('{', bytes, from, to);
+    return open >= 0 && indexOf('}', bytes, open + 1, to) > open + 1;
+  }
+
+  /// Whether the `length` bytes at `address` have a hash tag.
+  static boolean hasTag(long address, int length) {
+    int open = indexOf('{', address, 0, length);
+    return open >= 0 && indexOf('}', address, open + 1, length) > open + 1;
   }
 
   private static int crc(long address, int length) {

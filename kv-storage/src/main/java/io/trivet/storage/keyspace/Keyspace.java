@@ -4,6 +4,7 @@ import io.trivet.storage.disk.Disk;
 import io.trivet.storage.event.ChangeListener;
 import io.trivet.storage.event.KeyEventClass;
 import io.trivet.storage.event.KeyEventListener;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.reservation.Reservations;
@@ -14,6 +15,7 @@ import io.trivet.storage.table.KeptKeys;
 import io.trivet.storage.table.SlotLocks;
 import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.table.Space;
+import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.Idempotency;
 import java.util.ArrayList;
@@ -52,6 +54,7 @@ public final class Keyspace {
   private final Departures departures = new Departures();
   private final KeptKeys kept = new KeptKeys();
   private final DroppedSlots droppedSlots = new DroppedSlots(this);
+  private final RuleHistory ruleHistory = new RuleHistory();
   private final AccessClock accessClock = new AccessClock();
   private final Reservations reservations;
   private final long hashSeed;
@@ -71,6 +74,7 @@ public final class Keyspace {
   private volatile int eventClasses;
   private volatile @Nullable ChangeListener changeListener;
   private volatile @Nullable KeyEventListener eventListener;
+  private volatile @Nullable WriteObserver writeObserver;
   private volatile Room room = (bytes, isCollection) -> true;
   private volatile LongSupplier excessBytes = () -> 0;
   private volatile CollectionLimit collectionLimit = CollectionLimit.NONE;
@@ -86,6 +90,12 @@ public final class Keyspace {
   @FunctionalInterface
   public interface Room {
     boolean isFor(long bytes, boolean isCollection);
+  }
+
+  /// Sees each key that a primary's frame changes, under its slot's lock.
+  @FunctionalInterface
+  public interface WriteObserver {
+    void written(int space, Bytes key, boolean exists);
   }
 
   /// The reads of one thread, which counts them without synchronization.
@@ -317,6 +327,41 @@ public final class Keyspace {
 
   public DroppedSlots droppedSlots() {
     return droppedSlots;
+  }
+
+  /// The rules that give each key its slot. They do not change while any slot is locked.
+  public PlacementRules rules() {
+    return ruleHistory.current();
+  }
+
+  public RuleHistory ruleHistory() {
+    return ruleHistory;
+  }
+
+  /// The slot of a key under the [#rules].
+  public int slotOf(Bytes key) {
+    return rules().slotOf(key);
+  }
+
+  /// The slot of the `length` bytes at `address` under the [#rules].
+  public int slotOf(long address, int length) {
+    return rules().slotOf(address, length);
+  }
+
+  /// Replaces the observer.
+  public synchronized void observeWrites(WriteObserver observer) {
+    writeObserver = observer;
+  }
+
+  /// Removes an observer, unless it has been replaced.
+  public synchronized void stopObserving(WriteObserver observer) {
+    if (observer.equals(writeObserver)) {
+      writeObserver = null;
+    }
+  }
+
+  public @Nullable WriteObserver writeObserver() {
+    return writeObserver;
   }
 
   public int databaseCount() {

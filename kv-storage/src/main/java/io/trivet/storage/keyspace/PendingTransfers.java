@@ -1,6 +1,5 @@
 package io.trivet.storage.keyspace;
 
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
@@ -26,13 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class PendingTransfers {
 
   /// A key in a space.
-  public record Name(int space, int slot, Bytes key) {
-
-    /// The name of a key, whose slot is computed once.
-    public Name(int space, Bytes key) {
-      this(space, Slot.of(key.array()), key);
-    }
-  }
+  public record Name(int space, int slot, Bytes key) {}
 
   /// A collection has gone from one key to another.
   ///

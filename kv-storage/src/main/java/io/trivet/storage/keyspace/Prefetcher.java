@@ -1,7 +1,6 @@
 package io.trivet.storage.keyspace;
 
 import io.trivet.storage.key.KeyHash;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotLocks;
@@ -66,7 +65,7 @@ public final class Prefetcher {
 
   /// Notes a key in native memory.
   public void add(long key, int keyLength) {
-    slots[count] = Slot.of(key, keyLength);
+    slots[count] = keyspace.slotOf(key, keyLength);
     databases[count] = database;
     elements[count] = 0;
     hashes[count++] = KeyHash.of(key, keyLength, keyspace.hashSeed());

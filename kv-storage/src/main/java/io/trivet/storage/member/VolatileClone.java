@@ -103,7 +103,9 @@ public final class VolatileClone {
                   epochs.epochOf(endSequence),
                   epoch,
                   spaces,
-                  source.droppedSlots().kept()),
+                  source.droppedSlots().kept(),
+                  0,
+                  source.rules()),
               epochs);
     } else {
       keys.free(); // the frame belongs to a split that did not name this clone

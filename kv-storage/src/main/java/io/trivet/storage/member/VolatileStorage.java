@@ -183,6 +183,7 @@ public final class VolatileStorage {
         recovery.log().close();
         throw e;
       }
+      recovery.keyspace().ruleHistory().restore(recovery.manifest().rules());
       KeyDump.loaded(recovery.keyspace(), mark.endSequence());
       return recovery;
     }

@@ -3,7 +3,6 @@ package io.trivet.storage.replay;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.effect.StringPutReader;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.txn.EffectEditor;
@@ -57,7 +56,11 @@ public final class EffectApplier {
   /// True if an effect can be applied without a look at what its key holds.
   static boolean saysWhatItMet(EffectRecord effect) {
     return switch (effect) {
-      case EffectRecord.AssignSpace _, EffectRecord.KeepSlots _, EffectRecord.OfNothing _ -> true;
+      case EffectRecord.AssignSpace _,
+          EffectRecord.KeepSlots _,
+          EffectRecord.SetRules _,
+          EffectRecord.OfNothing _ ->
+          true;
       case EffectRecord.PutString put -> put.replaced() != Replaced.ANYTHING;
       default -> false;
     };
@@ -68,6 +71,7 @@ public final class EffectApplier {
     return switch (effect) {
       case EffectRecord.AssignSpace _,
           EffectRecord.KeepSlots _,
+          EffectRecord.SetRules _,
           EffectRecord.OfNothing _,
           EffectRecord.PutString _,
           EffectRecord.PutCollection _,
@@ -81,7 +85,9 @@ public final class EffectApplier {
 
   /// True if an effect has no key, and is applied under all slot locks.
   static boolean isOfAllSlots(EffectRecord effect) {
-    return effect instanceof EffectRecord.AssignSpace || effect instanceof EffectRecord.KeepSlots;
+    return effect instanceof EffectRecord.AssignSpace
+        || effect instanceof EffectRecord.KeepSlots
+        || effect instanceof EffectRecord.SetRules;
   }
 
   /// True if nothing is left of what the key of an effect held.
@@ -117,7 +123,7 @@ public final class EffectApplier {
   /// key is in memory, or what stands for it.
   public void apply(long sequence, StringPutReader put) {
     editor.begin(sequence, 0);
-    txn.lock(Slot.of(put.keyAddress(), put.keyLength()));
+    txn.lock(txn.keyspace().slotOf(put.keyAddress(), put.keyLength()));
     try {
       editor.apply(put);
       txn.commit();
@@ -154,12 +160,12 @@ public final class EffectApplier {
       }
       if (!EffectRecord.isSameKey(effect, last)) {
         slots = count == slots.length ? Arrays.copyOf(slots, 2 * count) : slots;
-        slots[count++] = Slot.of(effect.key().array());
+        slots[count++] = txn.keyspace().slotOf(effect.key());
         last = effect;
       }
       if (effect instanceof EffectRecord.Transfer transfer) {
         slots = count == slots.length ? Arrays.copyOf(slots, 2 * count) : slots;
-        slots[count++] = Slot.of(transfer.source().array());
+        slots[count++] = txn.keyspace().slotOf(transfer.source());
       }
     }
     if (count == 1) {

@@ -7,7 +7,6 @@ import io.trivet.storage.effect.EffectSequence;
 import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.effect.StringPutReader;
 import io.trivet.storage.key.KeyHash;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
@@ -112,7 +111,7 @@ public final class FrameApplier implements AutoCloseable {
         || EffectApplier.isOfAllSlots(effect)
         || effect instanceof EffectRecord.OfNothing
         || effect instanceof EffectRecord.Transfer
-        || Slot.of(effect.key().array()) != slot) {
+        || keyspace.slotOf(effect.key()) != slot) {
       return false;
     }
     SlotTable table = keyspace.tableIfAny(slot, space);
@@ -180,7 +179,7 @@ public final class FrameApplier implements AutoCloseable {
   }
 
   private void gather(EffectRecord effect, Collection<ColdKey> missing) {
-    int slot = Slot.of(effect.key().array());
+    int slot = keyspace.slotOf(effect.key());
     keyspace.locks().lock(slot);
     try {
       Space space = keyspace.databases().knownOrNull(effect.space());

@@ -124,7 +124,9 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
     for (EffectRecord effect : effects) {
       gatheredBytes += EFFECT_BYTES + growthBytes(effect);
     }
-    if (gathered.size() >= GATHERED_FRAMES || gatheredBytes >= GATHERED_BYTES) {
+    // What later frames need depends on their slots.
+    boolean changesSlots = effects.getFirst() instanceof EffectRecord.SetRules;
+    if (changesSlots || gathered.size() >= GATHERED_FRAMES || gatheredBytes >= GATHERED_BYTES) {
       finish();
     }
   }

@@ -2,7 +2,6 @@ package io.trivet.storage.replay;
 
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.key.KeyHash;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
@@ -85,7 +84,7 @@ public final class PagePrefetch implements AutoCloseable {
   /// Returns whether the effect misses a page.
   private boolean addMissing(Need need, Collection<ColdKey> missing) {
     EffectRecord effect = need.effect;
-    int slot = Slot.of(effect.key().array());
+    int slot = keyspace.slotOf(effect.key());
     keyspace.locks().lock(slot);
     try {
       CollectionValue value = collection(slot, need);

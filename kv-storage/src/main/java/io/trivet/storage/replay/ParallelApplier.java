@@ -99,7 +99,7 @@ final class ParallelApplier implements AutoCloseable {
         break;
       }
       frames[planned] = frame;
-      slots[planned] = Slot.of(first.keyAddress(), first.keyLength());
+      slots[planned] = holder.keyspace().slotOf(first.keyAddress(), first.keyLength());
       at += FrameDescriptor.length(frame);
     }
     return planned;

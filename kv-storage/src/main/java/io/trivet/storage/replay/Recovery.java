@@ -154,6 +154,7 @@ public record Recovery(
       throws StoreException {
     Residence residence = new Residence(keyspace);
     keyspace.droppedSlots().restore(manifest.slots());
+    keyspace.ruleHistory().restore(manifest.rules());
     long storedSequence = Math.max(manifest.redoSequence(), HighestVersion.read(store));
     byte[] counts = {StoreKey.COUNT};
     try (StoreCursor cursor = store.cursor(counts, StoreKey.behind(counts))) {

@@ -3,7 +3,6 @@ package io.trivet.storage.replay;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.key.KeyHash;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.table.KeyArena;
@@ -91,7 +90,7 @@ final class ReplayNeeds implements AutoCloseable {
   }
 
   private boolean takeFirst(long sequence, EffectRecord effect) {
-    int slot = Slot.of(effect.key().array());
+    int slot = keyspace.slotOf(effect.key());
     keyspace.locks().lock(slot);
     try {
       Space space = keyspace.databases().knownOrNull(effect.space());

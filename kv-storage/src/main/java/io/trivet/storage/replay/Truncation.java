@@ -5,16 +5,16 @@ import io.trivet.storage.cold.Residence;
 import io.trivet.storage.effect.CorruptEffectException;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.EffectSequence;
-import io.trivet.storage.key.Slot;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.PendingTransfers.Name;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.SlotCount;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
-import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
@@ -36,7 +36,7 @@ final class Truncation {
    *     and none that was left in the cut has been freed: a checkpoint that frees one counts as one
    *     that shows how it was left. So all keys are still there.
    * (5) Read the noted keys again, and apply the frames between the redo sequence and the cut to them,
-   *     and to the databases.
+   *     to the databases and to the placement rules.
    * (6) Forget the spaces that came up in the cut.
    *
    * Slots that were dropped but not freed yet are visible from (3) to (6), so their keys are treated
@@ -71,9 +71,6 @@ final class Truncation {
     this.room = room;
   }
 
-  /// A key in a space.
-  private record Name(int space, Bytes key) {}
-
   /// A slot of a space.
   private record Place(int space, int slot) {}
 
@@ -92,18 +89,19 @@ final class Truncation {
         sequence,
         appliedSequence,
         (end, epoch, wallTimeMs, address, bytes) -> note(end, new EffectSequence(address, bytes)));
-    keyspace.transfers().discard().forEach(name -> named.add(new Name(name.space(), name.key())));
+    named.addAll(keyspace.transfers().discard());
     String cut = log.truncateAfter(sequence);
     keyspace.nativePages().freeDeferred(); // the housekeeping stands still
     keyspace.droppedSlots().beginTruncation();
     residence.cutAfter(sequence);
-    named.forEach(name -> residence.discard(name.space, name.key));
+    named.forEach(name -> residence.discard(name.space(), name.slot(), name.key()));
     for (int slot : unwritten) {
       empty(slot);
     }
     if (!assigned.isEmpty()) {
       residence.takeBackDatabases(manifest.spaces());
     }
+    keyspace.ruleHistory().restore(manifest.rules());
     replay(manifest.redoSequence(), sequence);
     assigned.removeIf(space -> keyspace.databaseOf(space) >= 0);
     residence.forgetDeadSpaces(assigned);
@@ -113,18 +111,18 @@ final class Truncation {
 
   private void note(long sequence, EffectSequence effects) throws IOException {
     try {
-      effects.forEach(this::note);
+      PlacementRules rules = keyspace.ruleHistory().at(sequence);
+      effects.forEach(effect -> note(effect, rules));
     } catch (CorruptEffectException e) {
       throw LogReplay.unreadable(sequence, e);
     }
   }
 
-  private void note(EffectRecord effect) {
+  private void note(EffectRecord effect, PlacementRules rules) {
     if (effect instanceof EffectRecord.AssignSpace) {
       assigned.add(effect.space());
-    } else if (!(effect instanceof EffectRecord.OfNothing
-        || effect instanceof EffectRecord.KeepSlots)) {
-      named.add(new Name(effect.space(), effect.key()));
+    } else if (!(effect instanceof EffectRecord.OfNothing || EffectApplier.isOfAllSlots(effect))) {
+      named.add(new Name(effect.space(), rules.slotOf(effect.key()), effect.key()));
     }
   }
 
@@ -156,7 +154,9 @@ final class Truncation {
     if (effect instanceof EffectRecord.KeepSlots) {
       return false; // DroppedSlots remembers the frames that stay
     }
-    return named.contains(new Name(effect.space(), effect.key()))
-        || emptied.contains(new Place(effect.space(), Slot.of(effect.key().array())));
+    int slot = keyspace.slotOf(effect.key());
+    return effect instanceof EffectRecord.SetRules
+        || named.contains(new Name(effect.space(), slot, effect.key()))
+        || emptied.contains(new Place(effect.space(), slot));
   }
 }

@@ -1,6 +1,6 @@
 package io.trivet.storage.reservation;
 
-import io.trivet.storage.key.Slot;
+import io.trivet.storage.key.PlacementRules;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -83,11 +83,11 @@ public final class Claims {
   }
 
   /// The slot of each key that is claimed by name, followed by `more`.
-  public int[] slots(int... more) {
+  public int[] slots(PlacementRules rules, int... more) {
     int[] slots = new int[keys.size() + more.length];
     int count = 0;
     for (DatabaseKey key : keys.keySet()) {
-      slots[count++] = Slot.of(key.key().array());
+      slots[count++] = rules.slotOf(key.key());
     }
     System.arraycopy(more, 0, slots, count, more.length);
     return slots;

@@ -223,7 +223,8 @@ public final class Snapshot implements AutoCloseable {
         boolean isAlive = entry.expiresAtMs() == KeyspaceTxn.NEVER || entry.expiresAtMs() > nowMs;
         if (isAlive && isShown.test(entry.kind())) {
           Bytes key = Bytes.copyOf(row, StoreKey.ENTRY_KEY_AT, row.length);
-          StoredValue value = new ValueRows(store, space, key, entry).read(nowMs);
+          StoredValue value =
+              new ValueRows(store, space, StoreKey.readSlot(row), key, entry).read(nowMs);
           if (value != null) {
             visitor.visit(new SnapshotKey(database, key, entry.expiresAtMs(), value));
           }

@@ -1,7 +1,6 @@
 package io.trivet.storage.snapshot;
 
 import io.trivet.storage.key.RecordKind;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.StoreCursor;
@@ -35,11 +34,13 @@ final class ValueRows {
 
   private final CheckpointStore store;
   private final int space;
+  private final int slot;
   private final Bytes key;
   private final EntryRow entry;
   private final ValueType type;
 
-  ValueRows(CheckpointStore store, int space, Bytes key, EntryRow entry) {
+  ValueRows(CheckpointStore store, int space, int slot, Bytes key, EntryRow entry) {
+    this.slot = slot;
     this.store = store;
     this.space = space;
     this.key = key;
@@ -93,7 +94,7 @@ final class ValueRows {
       return;
     }
     long bytes = 0;
-    byte[] prefix = new StoreKey().pieces(space, slot(), key.array(), entry.chunksVersion()).copy();
+    byte[] prefix = new StoreKey().pieces(space, slot, key.array(), entry.chunksVersion()).copy();
     try (StoreCursor rows = cursor(prefix)) {
       while (rows.next()) {
         byte[] piece = rows.value();
@@ -106,7 +107,7 @@ final class ValueRows {
 
   private void pagedParts(Visitor<CollectionValue> visitor) throws IOException {
     long elements = 0;
-    StoredRows rows = new StoredRows(store, space, slot(), key);
+    StoredRows rows = new StoredRows(store, space, slot, key);
     try (CollectionSnapshot parts =
         CollectionSnapshot.ofStored(type, entry.kind().hasFieldTimes(), rows)) {
       for (CollectionValue part = parts.nextPart(rows); part != null; part = parts.nextPart(rows)) {
@@ -166,11 +167,7 @@ final class ValueRows {
   }
 
   private byte[] rowPrefix() {
-    return new StoreKey().rows(space, slot(), key.array()).copy();
-  }
-
-  private int slot() {
-    return Slot.of(key.array());
+    return new StoreKey().rows(space, slot, key.array()).copy();
   }
 
   private StoreCursor cursor(byte[] prefix) throws IOException {
@@ -185,7 +182,7 @@ final class ValueRows {
   private void require(long found, long expected, String what) {
     if (found != expected) {
       throw new CorruptValueException(
-          "a key of slot %d with %d %s instead of %d".formatted(slot(), found, what, expected));
+          "a key of slot %d with %d %s instead of %d".formatted(slot, found, what, expected));
     }
   }
 }

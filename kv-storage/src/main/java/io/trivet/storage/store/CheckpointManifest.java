@@ -1,7 +1,9 @@
 package io.trivet.storage.store;
 
 import io.trivet.storage.effect.SlotSpan;
+import io.trivet.storage.key.PlacementRules;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///      28      4  n, the number of databases; 0: the log has yet to say
 ///      32    4 n  the space of each
 ///       .      4  from format 2 on: the slots `[from, to)` that the data covers, 2 bytes each
+///       .      .  from format 4 on, optional: the text of the placement rules
 ///       .      4  CRC-32C of all before
 /// ```
 ///
@@ -31,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// @param rowVersion the peer version that the store's rows may need: 3 or 4, or else 0. It is
 ///   written before the first such row, so that an older release refuses the store instead of
 ///   misreading it
+/// @param rules in force at the redo sequence; any but none need format 4
 public record CheckpointManifest(
     long hashSeed,
     long redoSequence,
@@ -38,7 +42,8 @@ public record CheckpointManifest(
     int lastEpoch,
     List<Integer> spaces,
     SlotSpan slots,
-    int rowVersion) {
+    int rowVersion,
+    PlacementRules rules) {
   /// The `rowVersion` of pages, transaction records and changed chunks of strings.
   public static final int EXTENDED = 3;
 
@@ -54,6 +59,8 @@ public record CheckpointManifest(
 
   public CheckpointManifest {
     spaces = List.copyOf(spaces);
+    rowVersion =
+        rules.equals(PlacementRules.NONE) ? rowVersion : Math.max(rowVersion, WITH_STAGING);
   }
 
   /// A manifest that is not extended.
@@ -64,7 +71,7 @@ public record CheckpointManifest(
       int lastEpoch,
       List<Integer> spaces,
       SlotSpan slots) {
-    this(hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots, 0);
+    this(hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots, 0, PlacementRules.NONE);
   }
 
   /// The same checkpoint, in a store that may have rows of peer version 3.
@@ -80,7 +87,14 @@ public record CheckpointManifest(
   /// The same checkpoint with at least this `rowVersion`.
   public CheckpointManifest withRowVersion(int least) {
     return new CheckpointManifest(
-        hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots, Math.max(rowVersion, least));
+        hashSeed,
+        redoSequence,
+        redoEpoch,
+        lastEpoch,
+        spaces,
+        slots,
+        Math.max(rowVersion, least),
+        rules);
   }
 
   /// The manifest of an empty directory.
@@ -96,13 +110,19 @@ public record CheckpointManifest(
   private byte[] encode() {
     int oldest = slots.equals(SlotSpan.ALL) ? FORMAT_OF_ALL_SLOTS : FORMAT_WITH_SLOTS;
     int format = Math.max(rowVersion, oldest);
-    ByteBuffer bytes = ByteBuffer.allocate(FIXED_BYTES + (int) restBytes(format, spaces.size()));
+    byte[] rulesText =
+        (rules.equals(PlacementRules.NONE) ? "" : rules.toString())
+            .getBytes(StandardCharsets.US_ASCII);
+    ByteBuffer bytes =
+        ByteBuffer.allocate(
+            FIXED_BYTES + (int) restBytes(format, spaces.size()) + rulesText.length);
     bytes.putInt(format).putLong(hashSeed).putLong(redoSequence);
     bytes.putInt(redoEpoch).putInt(lastEpoch).putInt(spaces.size());
     spaces.forEach(bytes::putInt);
     if (format >= FORMAT_WITH_SLOTS) {
       bytes.putChar((char) slots.from()).putChar((char) slots.to());
     }
+    bytes.put(rulesText);
     bytes.putInt(sum(bytes.array(), bytes.position()));
     return bytes.array();
   }
@@ -140,9 +160,11 @@ public record CheckpointManifest(
     int redoEpoch = bytes.getInt();
     int lastEpoch = bytes.getInt();
     int databases = bytes.getInt();
+    long rulesBytes = bytes.remaining() - restBytes(format, databases);
     if (format < FORMAT_OF_ALL_SLOTS
         || databases < 0
-        || bytes.remaining() != restBytes(format, databases)) {
+        || rulesBytes < 0
+        || (rulesBytes > 0 && format < WITH_STAGING)) {
       return null;
     }
     List<Integer> spaces = new ArrayList<>(databases);
@@ -162,7 +184,11 @@ public record CheckpointManifest(
         lastEpoch,
         spaces,
         slots,
-        format >= EXTENDED ? format : 0);
+        format >= EXTENDED ? format : 0,
+        rulesBytes == 0
+            ? PlacementRules.NONE
+            : PlacementRules.parse(
+                new String(row, bytes.position(), (int) rulesBytes, StandardCharsets.US_ASCII)));
   }
 
   /// The bytes that follow the fixed fields.

@@ -161,6 +161,11 @@ public final class StoreKey {
     return next;
   }
 
+  /// The slot in the key of an entry's row.
+  public static int readSlot(byte[] row) {
+    return readShort(row, ENTRY_ORDER_AT - Short.BYTES);
+  }
+
   /// The order in the key of an entry's row.
   public static long readOrder(byte[] row) {
     return readInt(row, ENTRY_ORDER_AT) & 0xFFFF_FFFFL;

@@ -61,6 +61,7 @@ public final class BatchPlanner {
   private @Nullable EffectRecord previous;
   private long bytes;
   private long largestValueBytes;
+  private boolean setsRules;
 
   /// @param editor will apply the batch
   public BatchPlanner(OwnedTxn txn, DraftEditor editor, long maxBytes) {
@@ -75,6 +76,11 @@ public final class BatchPlanner {
     if (effect == null) {
       assigned.putAll(assignedByPart);
       assignedByPart.clear();
+    } else if (setsRules || change.part().setsRules()) {
+      if (setsRules || bytes > 0) {
+        return false; // a frame that sets the rules has no key whose slot depends on them
+      }
+      setsRules = true;
     } else if (effect instanceof EffectRecord.AssignSpace assign) {
       assignedByPart.put(assign.database(), spaceOf(change.part(), effect));
     } else if (!tryAdd(new Name(spaceOf(change.part(), effect), effect.key()), effect)) {

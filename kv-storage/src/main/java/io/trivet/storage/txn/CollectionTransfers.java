@@ -128,8 +128,8 @@ final class CollectionTransfers {
 
   private Transfer describe(Entry from, Entry to, boolean isMove) {
     return new Transfer(
-        new PendingTransfers.Name(from.space(), from.key()),
-        new PendingTransfers.Name(to.space(), to.key()),
+        new PendingTransfers.Name(from.space(), from.table().slot(), from.key()),
+        new PendingTransfers.Name(to.space(), to.table().slot(), to.key()),
         isMove,
         storedBytes(from));
   }

@@ -1,7 +1,10 @@
 package io.trivet.storage.txn;
 
+import io.trivet.storage.effect.CorruptEffectException;
+import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.ShardSplit;
 import io.trivet.storage.effect.SlotSpan;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.keyspace.DroppedSlots;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.reservation.LockMode;
@@ -20,6 +23,7 @@ public final class DatabaseChanges {
   private boolean isChanged;
   private boolean isFlushed;
   private @Nullable SlotSpan keptSlots;
+  private @Nullable PlacementRules newRules;
 
   DatabaseChanges(KeyspaceTxn txn) {
     this.txn = txn;
@@ -83,6 +87,28 @@ public final class DatabaseChanges {
     keptSlots = slots;
   }
 
+  /// Changes the placement rules at the commit. This is the transaction's first change, and it
+  /// changes no key of a database. No existing key may get another slot.
+  public void setRules(PlacementRules rules) {
+    requireAllWritable();
+    txn.effects().setRules(rules.toString());
+    newRules = rules;
+  }
+
+  /// Changes them as a logged frame says.
+  void setReplayedRules(EffectRecord.SetRules effect) {
+    newRules = rulesOf(effect);
+  }
+
+  /// @throws CorruptEffectException if the effect has no valid rules
+  static PlacementRules rulesOf(EffectRecord.SetRules effect) {
+    try {
+      return PlacementRules.parse(effect.text().toString());
+    } catch (IllegalArgumentException e) {
+      throw new CorruptEffectException("effect with invalid placement rules: " + e.getMessage());
+    }
+  }
+
   private void requireAllWritable() {
     txn.requireWritable();
     if (!txn.holdsAll()) {
@@ -112,6 +138,9 @@ public final class DatabaseChanges {
     if (isChanged) {
       keyspace.databases().version(sequence);
     }
+    if (newRules != null && sequence != 0) { // else it was rolled back
+      keyspace.ruleHistory().apply(sequence, newRules);
+    }
     if (keptSlots != null) {
       keyspace.droppedSlots().apply(new DroppedSlots.Trim(sequence, keptSlots));
     }
@@ -135,6 +164,7 @@ public final class DatabaseChanges {
     isChanged = false;
     isFlushed = false;
     keptSlots = null;
+    newRules = null;
   }
 
   /// The space that a database had. The one that it got is forgotten if nobody else has it: the log

@@ -55,7 +55,7 @@ public record DraftChange(DraftPart part, @Nullable EffectRecord effect, int acc
     }
 
     private int access(DraftPart part, EffectRecord effect) {
-      return effect instanceof EffectRecord.AssignSpace
+      return (effect instanceof EffectRecord.AssignSpace || part.setsRules())
           ? 0
           : accesses.computeIfAbsent(
               new LabelledKey(effect.space(), effect.key()),

@@ -3,7 +3,6 @@ package io.trivet.storage.txn;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.frame.FrameTooLargeException;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.key.StringEncoding;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.reservation.Claims;
@@ -24,7 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -58,7 +56,7 @@ public final class DraftEditor {
   private boolean wasEdited;
   private Runnable afterRollback = () -> {};
   private List<DraftPart> borrowed = List.of();
-  private IntPredicate ownsSlot = _ -> true;
+  private Predicate<Bytes> ownsKey = _ -> true;
   private @Nullable ScratchTables borrowedTables;
   private Set<DatabaseKey> copied = Set.of();
   private int firstSlot;
@@ -111,10 +109,12 @@ public final class DraftEditor {
     }
     applied.values().forEach(entry -> entry.announced(entry.isLive()));
     txn.heap.serveOthers();
-    if (changes.apply(end) != null) {
-      txn.reserved.holdsPartialState();
-    }
     return end;
+  }
+
+  /// After [#applyBatch]: the transaction serves no blocked client.
+  public void hideFromBlockedClients() {
+    txn.reserved.holdsPartialState();
   }
 
   private void applyWithEvents(DraftChange change) {
@@ -129,12 +129,12 @@ public final class DraftEditor {
 
   /// Lets the next [#step] use keys of other shards, as these parts create them. Their clock is
   /// their owner's, so they do not expire here.
-  public void borrow(List<DraftPart> copies, IntPredicate ownsSlot) {
+  public void borrow(List<DraftPart> copies, Predicate<Bytes> ownsKey) {
     ScratchTables tables = new ScratchTables(txn.keyspace());
-    txn.lookup.redirect(key -> !ownsSlot.test(Slot.of(key.key().array())), tables, tables::close);
+    txn.lookup.redirect(key -> !ownsKey.test(key.key()), tables, tables::close);
     borrowedTables = tables;
     borrowed = copies;
-    this.ownsSlot = ownsSlot;
+    this.ownsKey = ownsKey;
   }
 
   /// Lets the next [#step] skip earlier effects in lower slots, except on keys that it names.
@@ -267,12 +267,12 @@ public final class DraftEditor {
 
   private boolean isSkipped(Claims scope, DatabaseKey key) {
     return firstSlot > 0
-        && Slot.of(key.key().array()) < firstSlot
+        && txn.keyspace().slotOf(key.key()) < firstSlot
         && !scope.keys().containsKey(key);
   }
 
   private boolean isOfOtherShard(EffectRecord effect) {
-    return !ownsSlot.test(Slot.of(effect.key().array()));
+    return !ownsKey.test(effect.key());
   }
 
   private static boolean isIn(Claims scope, @Nullable DatabaseKey key) {
@@ -304,6 +304,10 @@ public final class DraftEditor {
     if (effect == null) {
       restoreAccesses();
       spacesByLabel = null;
+      return;
+    }
+    if (effect instanceof EffectRecord.SetRules set) {
+      txn.databases().setRules(DatabaseChanges.rulesOf(set));
       return;
     }
     if (spacesByLabel == null) {

@@ -2,6 +2,7 @@ package io.trivet.storage.txn;
 
 import io.trivet.storage.effect.EffectDecoder;
 import io.trivet.storage.effect.EffectRecord;
+import io.trivet.storage.effect.EffectType;
 import io.trivet.storage.event.KeyEventListener.Raised;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.table.Space;
@@ -43,6 +44,11 @@ public record DraftPart(
     boolean[] adopts = {false};
     forEachEffect(effect -> adopts[0] |= effect instanceof EffectRecord.Transfer);
     return adopts[0];
+  }
+
+  /// Whether it changes the placement rules, and so nothing else.
+  public boolean setsRules() {
+    return !effects.isEmpty() && EffectType.isSetRules(effects.array()[0]);
   }
 
   /// Decodes the effects one after another.

@@ -3,7 +3,6 @@ package io.trivet.storage.txn;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.StringPutReader;
 import io.trivet.storage.key.RecordKind;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.key.StringEncoding;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
@@ -53,7 +52,7 @@ public final class EffectEditor {
   ///
   /// @throws io.trivet.storage.keyspace.ColdMissException if it must be loaded first
   public @Nullable Entry findSource(EffectRecord.Transfer effect) {
-    if (keyspace.droppedSlots().has(effect.sourceSpace(), Slot.of(effect.source().array()))) {
+    if (keyspace.droppedSlots().has(effect.sourceSpace(), keyspace.slotOf(effect.source()))) {
       return null;
     }
     Entry source = txn.lookup().entryInSpace(effect.sourceSpace(), effect.source());
@@ -81,6 +80,10 @@ public final class EffectEditor {
   public void apply(EffectRecord effect) {
     if (effect instanceof EffectRecord.AssignSpace assign) {
       txn.databases().assignReplayed(assign.database(), keyspace.databases().known(assign.space()));
+      return;
+    }
+    if (effect instanceof EffectRecord.SetRules set) {
+      txn.databases().setReplayedRules(set);
       return;
     }
     if (effect instanceof EffectRecord.KeepSlots keep) {
@@ -184,7 +187,10 @@ public final class EffectEditor {
           new ListEditor(txn, entry).removeAt(Math.toIntExact(e.index()));
       case EffectRecord.ListTrim e ->
           trim(new ListEditor(txn, entry), Math.toIntExact(e.from()), Math.toIntExact(e.to()));
-      case EffectRecord.AssignSpace _, EffectRecord.KeepSlots _, EffectRecord.OfNothing _ ->
+      case EffectRecord.AssignSpace _,
+          EffectRecord.KeepSlots _,
+          EffectRecord.SetRules _,
+          EffectRecord.OfNothing _ ->
           throw new IllegalStateException("has no entry");
     }
   }

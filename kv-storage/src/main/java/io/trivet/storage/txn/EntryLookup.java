@@ -3,12 +3,14 @@ package io.trivet.storage.txn;
 import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.key.KeyHash;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.RecordDescriptor;
@@ -165,7 +167,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   @Nullable Entry met(Bytes key) {
     long address = keys.copy(key.array());
     Space space = keyspace.databases().space(txn.database());
-    SlotTable table = table(space, Slot.of(key.array()), address, key.length());
+    SlotTable table = table(space, keyspace.slotOf(key), address, key.length());
     long hash = KeyHash.of(address, key.length(), keyspace.hashSeed());
     Entry entry = entries.find(table, address, key.length(), hash);
     keys.giveBack(address, key.length());
@@ -219,7 +221,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   Entry entryPutOver(int spaceId, Bytes key, Replaced replaced) {
     Space space = keyspace.databases().known(spaceId);
     long address = keys.copy(key.array());
-    int slot = Slot.of(address, key.length());
+    int slot = keyspace.slotOf(address, key.length());
     SlotTable table = keyspace.table(slot, space);
     if (replaced != Replaced.ANYTHING && !table.isComplete()) {
       long hash = KeyHash.of(address, key.length(), keyspace.hashSeed());
@@ -332,7 +334,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
       return noted(find(space, expectedSlot, expectedKey, expectedLength, hash, withValue));
     }
     long address = keys.copy(key.array());
-    int slot = Slot.of(key.array());
+    int slot = keyspace.slotOf(key);
     return owning(noted(find(space, slot, address, key.length(), hash, withValue)), address);
   }
 
@@ -356,6 +358,9 @@ final class EntryLookup implements Keyspace.ReadCounts {
   }
 
   private Entry find(Space space, int slot, long key, int keyLength, long hash, boolean withValue) {
+    if (keyspace.rules().changes() > 0) {
+      requireCurrentSlot(space, slot);
+    }
     SlotTable table = table(space, slot, key, keyLength);
     Entry entry = entries.find(table, key, keyLength, hash);
     if (entry != null) {
@@ -382,6 +387,16 @@ final class EntryLookup implements Keyspace.ReadCounts {
       }
     }
     return entry;
+  }
+
+  /// The placement rules may have changed since the transaction chose its shard or its locks.
+  private void requireCurrentSlot(Space space, int slot) {
+    if (space.database() >= 0 && !txn.holds(slot)) {
+      throw new ReservedException(Claims.ofShard(LockMode.SHARED));
+    }
+    if (keyspace.droppedSlots().has(space.id(), slot) && !reserved.isInStep()) {
+      reserved.requireShard(LockMode.SHARED);
+    }
   }
 
   /// A standby below peer version 4 loads all strings that a frame deletes or gives an expiry, so

@@ -1,5 +1,6 @@
 package io.trivet.storage.txn;
 
+import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.table.KeyCounts;
 import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.table.WatchedKeys;
@@ -110,6 +111,16 @@ final class EntrySet implements KeyCounts.Tables {
       if (entry.isChanged()) {
         Watches.changed(watched, entry, sequence);
         entry.stamp(sequence);
+      }
+    }
+  }
+
+  /// Shows the changed keys of databases, once their frame is appended.
+  void showWritten(Keyspace.WriteObserver observer) {
+    for (int i = 0; i < size; i++) {
+      Entry entry = get(i);
+      if (entry.isChanged() && entry.table().space().database() >= 0) {
+        observer.written(entry.space(), entry.key(), entry.isLive());
       }
     }
   }

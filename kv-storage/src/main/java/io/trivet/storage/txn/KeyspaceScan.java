@@ -1,6 +1,7 @@
 package io.trivet.storage.txn;
 
 import io.trivet.storage.key.KeyHash;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKeys;
@@ -88,6 +89,11 @@ public final class KeyspaceScan {
     isBrief = true;
     cellsLeft = BRIEF_CELLS;
     return this;
+  }
+
+  /// The rules that decide which slot a key is found in.
+  public PlacementRules rules() {
+    return keyspace.rules();
   }
 
   /// The exact number of keys. A transaction that holds all slots sees its own changes; any other
@@ -211,7 +217,7 @@ public final class KeyspaceScan {
   /// Shows a key if it exists, at a cost that does not depend on the size of its slot.
   public void find(Bytes key, KeyVisitor visitor) {
     long order = KeyHash.order(KeyHash.of(key.array(), keyspace.hashSeed()));
-    new SlotWalk(Slot.of(key.array()), order, order + 1, 1)
+    new SlotWalk(keyspace.slotOf(key), order, order + 1, 1)
         .run((other, kind, expiresAtMs) -> {
           if (other.equals(key)) {
             visitor.key(other, kind, expiresAtMs);

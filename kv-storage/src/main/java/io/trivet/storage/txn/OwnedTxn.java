@@ -4,7 +4,6 @@ import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.event.ChangeListener;
 import io.trivet.storage.event.KeyReader;
 import io.trivet.storage.frame.FrameTooLargeException;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
@@ -179,7 +178,7 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
 
   /// Locks the slot of a key whose bytes stay at `key` until the commit: they are not copied.
   public void lockKey(long key, int keyLength) {
-    int slot = Slot.of(key, keyLength);
+    int slot = keyspace().slotOf(key, keyLength);
     held.lock(slot);
     lookup.expect(slot, key, keyLength);
   }
@@ -257,6 +256,10 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
     ChangeListener listener = keyspace().changeListener();
     if (listener != null) {
       reads.tell(listener, entries, databases.isFlushed(), Math.max(observedSequence, sequence));
+    }
+    Keyspace.WriteObserver observer = appended == 0 ? null : keyspace().writeObserver();
+    if (observer != null) {
+      entries.showWritten(observer);
     }
     entries.stamp(sequence, keyspace().databases().watchedKeys());
     databases.stamp(sequence);

@@ -53,7 +53,7 @@ public final class StagedValues {
   /// An unused name: every earlier value for this target has advanced the WAL.
   public Bytes newName(DatabaseKey target) {
     ByteBuffer name = ByteBuffer.allocate(KEY_AT + target.key().length());
-    name.put(tagOf(Slot.of(target.key().array()))).putLong(txn.frame.appendedSequence());
+    name.put(tagOf(txn.keyspace().slotOf(target.key()))).putLong(txn.frame.appendedSequence());
     return Bytes.of(name.putInt(target.database()).put(target.key().array()).array());
   }
 

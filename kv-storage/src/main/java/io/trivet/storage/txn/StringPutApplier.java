@@ -3,7 +3,6 @@ package io.trivet.storage.txn;
 import io.trivet.storage.effect.StringPutReader;
 import io.trivet.storage.key.KeyHash;
 import io.trivet.storage.key.RecordKind;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.key.StringEncoding;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
@@ -40,7 +39,7 @@ public final class StringPutApplier {
   /// @param wallTimeMs of the frame: when its key counts as used
   /// @throws ColdMissException if the entry must be loaded first; nothing was applied then
   public void apply(long sequence, long wallTimeMs) {
-    int slot = Slot.of(put.keyAddress(), put.keyLength());
+    int slot = keyspace.slotOf(put.keyAddress(), put.keyLength());
     txn.lock(slot);
     try {
       SlotTable table = keyspace.table(slot, keyspace.databases().known(put.space()));

@@ -130,8 +130,8 @@ final class StandbyRoomTest {
   private void rename() {
     transfers.add(
         new PendingTransfers.Transfer(
-            new PendingTransfers.Name(0, Bytes.utf8("from")),
-            new PendingTransfers.Name(0, Bytes.utf8("to")),
+            new PendingTransfers.Name(0, 0, Bytes.utf8("from")),
+            new PendingTransfers.Name(0, 0, Bytes.utf8("to")),
             true,
             1L << 30));
   }

@@ -18,6 +18,7 @@ import io.trivet.server.config.GroupOptions;
 import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.ServingState;
+import io.trivet.storage.key.PlacementRules;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -127,11 +128,13 @@ public final class MemberHost {
   public Served served() {
     List<Tenure> tenures = new ArrayList<>();
     List<Integer> readable = new ArrayList<>();
+    PlacementRules rules = PlacementRules.NONE;
     for (HostedShard shard : shards.values()) {
       GroupAccess group = shard.group();
       Tenure tenure = group == null ? null : Tenure.of(shard.number, group);
-      if (tenure != null) {
+      if (group != null && tenure != null) {
         tenures.add(tenure);
+        rules = rules.orNewer(group.epochRules());
       } else if (group != null
           && group.serving() instanceof ServingState.Standby standby
           && !standby.isOlderThan(config.get(GroupOptions.REPLICA_MAX_STALENESS_MS))) {
@@ -139,7 +142,7 @@ public final class MemberHost {
       }
     }
     return new Served(
-        tenures, readable, isDraining ? List.of() : returns.wanted(), splits.splitOff());
+        tenures, readable, isDraining ? List.of() : returns.wanted(), splits.splitOff(), rules);
   }
 
   /// No other member reaches the client port of this primary: a standby is to take over.

@@ -15,9 +15,11 @@ import io.trivet.server.command.Patterns;
 import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.command.ResponsePolicy;
 import io.trivet.server.command.Routing;
+import io.trivet.server.command.ScanCursor;
 import io.trivet.server.command.ScanOptions;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.txn.KeyspaceScan;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
@@ -55,6 +57,10 @@ public final class Scan {
   /// Replies with the next cursor, 0 at the end, and the keys.
   private static Reply execute(Call call, KeyspaceScan scan) {
     ScanOptions options = ScanOptions.of(call, CURSOR, MATCH, COUNT);
+    PlacementRules rules = scan.rules();
+    if (ScanCursor.isOutdated(options.cursor(), rules)) {
+      return ScanOptions.reply(ScanCursor.restart(rules), List.of());
+    }
     Bytes type = call.find(TYPE);
     String typeName = type == null ? null : type.toString();
     List<Bytes> found = new ArrayList<>();
@@ -63,7 +69,7 @@ public final class Scan {
         Patterns.scan(
             scan,
             call.find(MATCH),
-            options.cursor(),
+            ScanCursor.position(options.cursor()),
             options.count(),
             (key, kind, _) -> {
               if (isOf(typeName, kind.type()) && options.accepts(key.array(), 0, key.length())) {
@@ -71,7 +77,7 @@ public final class Scan {
                 found.add(key);
               }
             });
-    return ScanOptions.reply(next, found);
+    return ScanOptions.reply(ScanCursor.of(next, rules), found);
   }
 
   /// The name of a type may be in any case; one that no type has matches nothing.

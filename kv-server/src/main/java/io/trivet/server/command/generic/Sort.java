@@ -174,8 +174,8 @@ public final class Sort {
   }
 
   private static void lock(KeyspaceTxn txn, Bytes key, @Nullable Bytes target, boolean all) {
-    int source = Slot.of(key.array());
-    int other = target == null ? source : Slot.of(target.array());
+    int source = txn.keyspace().slotOf(key);
+    int other = target == null ? source : txn.keyspace().slotOf(target);
     if (all && !txn.holdsAll()) {
       txn.lockAll();
     } else if (!all && !(txn.holds(source) && txn.holds(other))) {

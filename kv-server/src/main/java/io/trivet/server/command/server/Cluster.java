@@ -67,6 +67,11 @@ final class Cluster {
               changing("BUMPEPOCH", "3.0.0"),
               ClusterConversions.CANCEL,
               changing("CANCELSLOTMIGRATIONS", "9.0.0"),
+              request(
+                      "COLOCATE",
+                      "Lists, adds or removes the rules that keep related keys in one shard.")
+                  .arguments(ClusterColocate.ACTION, ClusterColocate.PATTERNS)
+                  .workingHandler(ClusterColocate::execute, Cluster::notInMulti),
               ClusterConversions.DESCRIBE,
               subcommand("COUNT-FAILURE-REPORTS", "3.0.0")
                   .hints(NONDETERMINISTIC)

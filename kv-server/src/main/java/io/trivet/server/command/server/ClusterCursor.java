@@ -2,6 +2,7 @@ package io.trivet.server.command.server;
 
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
@@ -12,10 +13,11 @@ import java.util.regex.Pattern;
 /// The cursor of CLUSTERSCAN: a SCAN cursor that clients route like a key.
 ///
 /// ```
-/// 0-{TAG}-POSITION    TAG hashes to the slot; POSITION is the lower half of the SCAN cursor
+/// N-{TAG}-POSITION    TAG hashes to the slot; POSITION is the lower half of the SCAN cursor
 /// ```
 ///
 /// The first field is Valkey's fingerprint of the hash seed, which here is part of the position.
+/// Instead it counts the changes of the placement rules.
 final class ClusterCursor {
   private static final int SLOT_SHIFT = 32;
   private static final long POSITION_MASK = (1L << SLOT_SHIFT) - 1;
@@ -58,8 +60,17 @@ final class ClusterCursor {
   }
 
   /// The text for a SCAN cursor.
-  static String encode(long cursor) {
-    return "0-{" + tag(Tags.BY_SLOT[slot(cursor)]) + "}-" + (cursor & POSITION_MASK);
+  static String encode(long cursor, PlacementRules rules) {
+    return rules.changes()
+        + "-{"
+        + tag(Tags.BY_SLOT[slot(cursor)])
+        + "}-"
+        + (cursor & POSITION_MASK);
+  }
+
+  /// Whether a valid cursor is from before a change of the rules, so that its scan must restart.
+  static boolean isOutdated(Bytes text, PlacementRules rules) {
+    return rules.changes() > 0 && !text.toString().startsWith(rules.changes() + "-");
   }
 
   /// The SCAN cursor of a text.

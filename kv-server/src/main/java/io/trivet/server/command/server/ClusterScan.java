@@ -24,6 +24,7 @@ import io.trivet.server.reply.ReplySize;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ShardFacts;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -75,10 +76,13 @@ final class ClusterScan {
   /// The first call only returns a cursor, because `0` does not hash to the first slot.
   private static Reply execute(Call call, ServerAccess server, KeyspaceTxn txn) {
     Bytes text = call.get(CURSOR);
-    if (text.equals(Bytes.utf8(START_AND_END))) {
-      return reply(ClusterCursor.encode(ClusterCursor.startOf((int) call.get(SLOT, 0))), List.of());
+    PlacementRules rules = txn.keyspace().rules();
+    boolean isStart = text.equals(Bytes.utf8(START_AND_END));
+    long cursor = isStart ? 0 : ClusterCursor.decode(text);
+    if (isStart || ClusterCursor.isOutdated(text, rules)) {
+      return reply(
+          ClusterCursor.encode(ClusterCursor.startOf((int) call.get(SLOT, 0)), rules), List.of());
     }
-    long cursor = ClusterCursor.decode(text);
     int slot = ClusterCursor.slot(cursor);
     if (call.get(SLOT, slot) != slot) {
       throw new CommandError(ErrorText.CLUSTER_CURSOR_SLOT);
@@ -89,7 +93,7 @@ final class ClusterScan {
     if (next == 0 && !call.has(SLOT) && toSlot < Slot.COUNT) {
       next = ClusterCursor.startOf(toSlot);
     }
-    return reply(next == 0 ? START_AND_END : ClusterCursor.encode(next), found);
+    return reply(next == 0 ? START_AND_END : ClusterCursor.encode(next, rules), found);
   }
 
   /// The first slot after the range of its shard in which `slot` is.

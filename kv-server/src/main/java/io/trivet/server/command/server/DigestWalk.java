@@ -1,6 +1,5 @@
 package io.trivet.server.command.server;
 
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -89,7 +88,7 @@ final class DigestWalk {
     }
     int[] slots = new int[batch.size()];
     for (int i = 0; i < slots.length; i++) {
-      slots[i] = Slot.of(batch.get(i).array());
+      slots[i] = txn.keyspace().slotOf(batch.get(i));
     }
     txn.lock(slots, slots.length);
   }

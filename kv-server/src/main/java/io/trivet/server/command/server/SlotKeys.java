@@ -11,6 +11,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
+import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.txn.KeyspaceTxn;
@@ -32,8 +33,8 @@ final class SlotKeys {
   static final WholeKeyspaceHandler GET_KEYS = new ShardHandler((call, _, txn) -> get(call, txn));
 
   static Reply slot(Call call, ServerAccess server) {
-    Cluster.cluster(server);
-    return Reply.integer(Slot.of(call.get(KEY).array()));
+    ClusterAccess cluster = Cluster.cluster(server);
+    return Reply.integer(cluster.facts().rules().slotOf(call.get(KEY)));
   }
 
   private static Reply count(Call call, KeyspaceTxn txn) {

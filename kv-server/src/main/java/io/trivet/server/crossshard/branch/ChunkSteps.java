@@ -15,7 +15,6 @@ import io.trivet.server.reply.Reply;
 import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.draft.Draft;
 import io.trivet.storage.event.KeyEvent;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
@@ -126,7 +125,7 @@ final class ChunkSteps implements AutoCloseable {
   }
 
   private boolean owns(Bytes key) {
-    return branches.site.slots().contains(Slot.of(key.array()));
+    return branches.owns(key);
   }
 
   /// The handler of a transfer runs after all if the source is missing, and raises that event

@@ -4,7 +4,6 @@ import io.trivet.server.command.ChunkedCommand;
 import io.trivet.server.crossshard.step.ChunkOperation;
 import io.trivet.server.crossshard.step.StepResult.Item;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.merge.MergeJoin;
 import io.trivet.storage.reservation.DatabaseKey;
@@ -175,7 +174,7 @@ final class ChunkedResult implements AutoCloseable {
     if (stagedName == null) {
       stagedName = staged.newName(target);
     }
-    txn.lock(Slot.of(target.key().array()));
+    txn.lock(txn.keyspace().slotOf(target.key()));
     staged.append(stagedName, chunk);
   }
 

@@ -51,7 +51,7 @@ final class GrantCheck implements BranchTask.Work {
     OwnedTxn txn = runner.txn();
     txn.actFor(holder);
     txn.expectOnlyReads();
-    KeyLocks locks = scratch.noKeys();
+    KeyLocks locks = scratch.noKeys(txn);
     keys.forEach(key -> locks.add(key.database(), key.key(), false));
     locks.lock(txn);
     try {

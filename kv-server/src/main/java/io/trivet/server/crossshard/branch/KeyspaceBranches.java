@@ -19,6 +19,7 @@ import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.draft.Draft;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.reservation.Reservations;
 import io.trivet.storage.txn.OwnedTxn;
@@ -55,6 +56,8 @@ public final class KeyspaceBranches implements ShardBranches {
   final Scratch scratch = new Scratch();
   final Reservations reservations;
   final Residence residence;
+  final RuleSteps ruleSteps;
+  private final PlacementRules rules;
   private long uncheckedBytes;
   private long paddedBytes;
   private long avoidsLoopUntilNs;
@@ -72,6 +75,8 @@ public final class KeyspaceBranches implements ShardBranches {
     this.runner = new TxnRunner(services, txn);
     this.reservations = txn.keyspace().reservations();
     this.residence = new Residence(txn.keyspace());
+    this.rules = txn.keyspace().rules();
+    this.ruleSteps = new RuleSteps(txn.keyspace(), site.loop());
     this.avoidsLoopUntilNs = services.clock().monotonicNs();
   }
 
@@ -87,6 +92,16 @@ public final class KeyspaceBranches implements ShardBranches {
         new KeyspaceBranch(this, record.attempt(), Draft.decode(record.draft()));
     branch.restore(record.claims());
     return branch;
+  }
+
+  @Override
+  public PlacementRules rules() {
+    return rules;
+  }
+
+  /// Whether a key belongs to this shard.
+  boolean owns(Bytes key) {
+    return site.slots().contains(rules.slotOf(key));
   }
 
   @Override

@@ -126,7 +126,7 @@ final class StepCommands {
 
   private KeyLocks keysOf(List<Run> runs) {
     int databases = branches.server.storage().databases();
-    KeyLocks keys = new KeyLocks();
+    KeyLocks keys = new KeyLocks(branches.rules());
     for (Run run : runs) {
       new QueuedKeys(keys, databases, run.database())
           .add(new Transaction.Queued(spec(run), run.request()));

@@ -5,6 +5,7 @@ import io.trivet.server.crossshard.step.ChunkOperation;
 import io.trivet.server.crossshard.step.KeyInfo;
 import io.trivet.server.crossshard.step.Operation;
 import io.trivet.server.crossshard.step.Operation.Run;
+import io.trivet.server.crossshard.step.RuleOperation;
 import io.trivet.server.crossshard.step.StepCodec;
 import io.trivet.server.crossshard.step.StepResult;
 import io.trivet.server.crossshard.step.StepResult.Item;
@@ -60,6 +61,7 @@ final class StepExecution implements BranchTask.Work {
   private final Borrowing borrowing;
   private final BranchMemory memory;
   private final ChunkSteps chunks;
+  private final RuleSteps ruleSteps;
   private final DrainRule draining;
   private final List<Item> results = new ArrayList<>();
   private int savepoint;
@@ -94,7 +96,8 @@ final class StepExecution implements BranchTask.Work {
     this.savepoint = savepoint;
     this.avoidsLoop = branches.avoidsLoop();
     this.commands = new StepCommands(branches, holder, caller);
-    this.borrowing = new Borrowing(draft, holder, branches.site.slots()::contains);
+    this.borrowing = new Borrowing(draft, holder, branches::owns);
+    this.ruleSteps = branches.ruleSteps;
   }
 
   @Override
@@ -110,6 +113,7 @@ final class StepExecution implements BranchTask.Work {
         || draft.changesDatabases()
         || (unadopted.isEmpty()
             && (operations.get(results.size()) instanceof Operation.Chunked
+                || operations.get(results.size()) instanceof RuleOperation
                 || commands.needWorker(nextRuns())));
   }
 
@@ -237,6 +241,8 @@ final class StepExecution implements BranchTask.Work {
           List.of(runBorrowing(txn, scratch, run, borrowed));
       case Operation.Chunked(ChunkOperation operation) ->
           List.of(chunks.execute(operation, txn, holder, commands));
+      case RuleOperation operation ->
+          List.of(Item.of(ruleSteps.execute(operation, txn, draft, holder, draining)));
       case Operation.Adopt(Bytes changes) -> {
         adopt(txn, changes);
         yield List.of(Item.NONE);

@@ -71,6 +71,7 @@ final class FrameAppender {
   private final Residence residence;
   private final LongSupplier standbysApplied;
   private final WriteStalls stalls;
+  private final Runnable draftApplied;
   private final List<Pending> waiting = new ArrayList<>();
   private final Set<Pending> delayed = new LinkedHashSet<>();
   private long retryNs = FIRST_RETRY_NS;
@@ -83,6 +84,7 @@ final class FrameAppender {
   private volatile boolean isStopped;
 
   /// @param standbysApplied the sequence that all standbys which follow closely have applied
+  /// @param draftApplied runs after the last frame of each draft, while its keys are still reserved
   FrameAppender(
       int shard,
       int epoch,
@@ -90,8 +92,10 @@ final class FrameAppender {
       FrameRunner runner,
       AgentScheduler thread,
       LongSupplier standbysApplied,
-      WriteStalls stalls) {
+      WriteStalls stalls,
+      Runnable draftApplied) {
     this.stalls = stalls;
+    this.draftApplied = draftApplied;
     this.standbysApplied = standbysApplied;
     this.shard = shard;
     this.epoch = epoch;
@@ -167,6 +171,8 @@ final class FrameAppender {
     frame.content.committed();
     if (frame.content.continuesDraft()) {
       beforeLastBatch = before;
+    } else if (frame.content.appliesDraft()) {
+      draftApplied.run();
     }
     forget(frame);
     long end = sequence == 0 ? storage.appendEmptyFrame(epoch) : sequence;

@@ -48,6 +48,11 @@ final class FrameContent {
     return (int) Math.min(Integer.MAX_VALUE, bytes);
   }
 
+  /// Whether it applies a draft, or a batch of one.
+  boolean appliesDraft() {
+    return applied != null;
+  }
+
   /// Whether it applies the next batch of a draft that earlier frames have begun.
   boolean continuesDraft() {
     return applied != null && applied.isPartlyApplied();

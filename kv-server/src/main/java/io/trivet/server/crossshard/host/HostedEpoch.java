@@ -14,9 +14,13 @@ import io.trivet.server.crossshard.protocol.ShardEnvironment;
 import io.trivet.server.crossshard.protocol.ShardTransactions;
 import io.trivet.server.crossshard.protocol.TransactionRecord;
 import io.trivet.server.crossshard.protocol.Transport;
+import io.trivet.server.thread.RootTask;
+import io.trivet.storage.key.PlacementRules;
+import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -59,6 +63,11 @@ public final class HostedEpoch {
   private final int forcedEpoch;
   private final FrameAppender appender;
   private final CommitWaits waits;
+  private final PlacementRules rules;
+
+  /// Holds the whole shard once its data have other placement rules than the epoch began with.
+  private final CompletableFuture<Reservation> fence = new CompletableFuture<>();
+
   private volatile boolean isStopped;
 
   /// Confined to the shard's thread, as is the next.
@@ -89,7 +98,9 @@ public final class HostedEpoch {
             host.frames(),
             thread,
             standbysApplied,
-            host.stalls());
+            host.stalls(),
+            this::fenceIfRulesChanged);
+    this.rules = host.storage().keyspace().rules();
     this.waits = new CommitWaits(host.gate(), thread, requestDurable);
   }
 
@@ -264,6 +275,22 @@ public final class HostedEpoch {
     shard.opened(forcedEpoch);
   }
 
+  /// Requests that were routed by the old rules may wait anywhere, and only the end of the epoch
+  /// reaches them all (E9). Outside a cluster no key has left, and nothing is routed.
+  private void fenceIfRulesChanged() {
+    Keyspace keyspace = host.storage().keyspace();
+    if (keyspace.rules().id() != rules.id()
+        && !fence.isDone()
+        && host.shard() != AttemptId.STANDALONE) {
+      fence.complete(keyspace.reservations().restore(Claims.ofShard(LockMode.EXCLUSIVE)));
+    }
+  }
+
+  /// Runs an action when new placement rules keep the shard from serving until its next epoch.
+  public void whenFenced(Runnable action) {
+    var _ = fence.thenRun(RootTask.of(action));
+  }
+
   /// Every in-sync copy of an epoch has fsynced up to a sequence.
   public void durable(int epoch, long sequence) {
     if (epoch == shard.epoch()) {
@@ -333,6 +360,9 @@ public final class HostedEpoch {
     thread.execute(() -> {
       if (isStarted) {
         shard.transactions().close();
+      }
+      if (fence.isDone()) {
+        fence.join().release();
       }
     });
   }

@@ -5,7 +5,9 @@ import io.trivet.raft.SlotRange;
 import io.trivet.server.crossshard.protocol.MalformedTransactionException;
 import io.trivet.server.crossshard.protocol.ShardEnvironment;
 import io.trivet.server.crossshard.protocol.ShardTransactions;
+import io.trivet.server.reply.Reply;
 import io.trivet.server.thread.RootTask;
+import io.trivet.storage.key.PlacementRules;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -27,6 +29,16 @@ public final class RunningShard {
 
   /// Confined to the loop; null until the start has returned.
   private @Nullable ShardTransactions transactions;
+
+  private volatile @Nullable RuleChanger ruleChanger;
+
+  /// Coordinates changes of the placement rules, from any thread.
+  @FunctionalInterface
+  public interface RuleChanger {
+    /// @param basis the change fails if a shard has newer rules than these
+    /// @param done gets OK once the change is committed, or an error
+    void change(PlacementRules basis, PlacementRules target, Consumer<Reply> done);
+  }
 
   /// An instance that has yet to [#start].
   public RunningShard(int shard, int epoch, SlotRange slots, EventLoop loop) {
@@ -74,6 +86,16 @@ public final class RunningShard {
   /// began with a loss of data, or 0.
   public void whenOpened(IntConsumer action) {
     var _ = opened.thenAccept(forcedEpoch -> execute(_ -> action.accept(forcedEpoch)));
+  }
+
+  /// Sets [#ruleChanger()], before the shard is opened.
+  public void ruleChanger(RuleChanger changer) {
+    ruleChanger = changer;
+  }
+
+  /// Only a shard of a cluster has one.
+  public RuleChanger ruleChanger() {
+    return Objects.requireNonNull(ruleChanger);
   }
 
   void opened(int forcedEpoch) {

@@ -6,6 +6,7 @@ import io.trivet.server.commit.ReplyGate;
 import io.trivet.server.commit.WriteStalls;
 import io.trivet.server.crossshard.protocol.ShardBranches;
 import io.trivet.server.crossshard.protocol.TransactionLimits;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.time.Clock;
 import java.util.function.Function;
@@ -16,6 +17,7 @@ import java.util.random.RandomGenerator;
 /// What a member of a shard provides to the commit protocol, in each epoch in which it is primary.
 ///
 /// @param slotsInMap the shard's slots while its configuration has none, as before its first roster
+/// @param initialRules the placement rules for a shard that has neither rules nor data
 /// @param loop the shard's thread
 /// @param gate releases on that thread
 /// @param branches called on that thread, once per epoch
@@ -24,6 +26,7 @@ import java.util.random.RandomGenerator;
 public record TransactionHost(
     int shard,
     Supplier<SlotRange> slotsInMap,
+    Supplier<PlacementRules> initialRules,
     RunningShards registry,
     EventLoop loop,
     Storage storage,

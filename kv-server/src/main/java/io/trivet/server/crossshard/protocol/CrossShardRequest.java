@@ -35,6 +35,11 @@ public interface CrossShardRequest {
     return true;
   }
 
+  /// Whether it sets the placement rules, and so must run even if the shards disagree on them.
+  default boolean changesRules() {
+    return false;
+  }
+
   /// Home is about to append the frame with which the current attempt commits.
   default void deciding() {}
 

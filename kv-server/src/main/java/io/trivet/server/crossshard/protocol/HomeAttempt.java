@@ -77,7 +77,8 @@ final class HomeAttempt implements Execution {
     this.decisions = decisions;
     this.request = request;
     this.id = id;
-    this.ranges = context.environment.transport().ranges();
+    ShardRanges known = context.environment.transport().ranges();
+    this.ranges = request.changesRules() ? known.withAnyRules() : known;
     this.votes = new Votes(context, id);
     this.executingSinceNs = context.nowNs();
   }
@@ -262,7 +263,16 @@ final class HomeAttempt implements Execution {
     Ending ending = keepsWrites ? Ending.PREPARE_OR_CONFIRM : Ending.CONFIRM;
     for (int shard : votes.missing()) {
       votes.ask(
-          shard, new Execute(id, false, false, ranges.slotsOf(shard), List.of(), NO_STEP, ending));
+          shard,
+          new Execute(
+              id,
+              false,
+              false,
+              ranges.slotsOf(shard),
+              ranges.assumedRulesId(),
+              List.of(),
+              NO_STEP,
+              ending));
     }
     if (!votes.awaitsReply()) {
       decide(keepsWrites);

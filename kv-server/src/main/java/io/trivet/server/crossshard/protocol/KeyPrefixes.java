@@ -9,14 +9,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The most frequent common prefixes of the keys of recent transactions. A hash tag on such a
-/// prefix would keep those transactions within one shard (ADR 0097).
+/// The most frequent common prefixes of the keys of recent transactions. A placement rule for such
+/// a prefix would keep those transactions within one shard (ADR 0097).
 ///
 /// It counts by the Misra-Gries algorithm: a count is never too high, and too low by at most 1/33
 /// of all requests.
 ///
 /// Threads: any.
 public final class KeyPrefixes {
+  /// A prefix with this count deserves a placement rule.
+  public static final long FREQUENT_REQUESTS = 1_000;
+
   private static final int MOST_COUNTERS = 32;
   private static final int MOST_REPORTED = 5;
   private static final int MOST_BYTES = 128;

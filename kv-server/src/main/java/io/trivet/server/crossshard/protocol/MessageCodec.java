@@ -19,6 +19,7 @@ import io.trivet.server.crossshard.protocol.TransactionMessage.Inquiry;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Prepared;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Refused;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Working;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 
@@ -41,6 +42,7 @@ import java.util.List;
 /// | 12 | AWAIT | home u32, database u32, key bytes, token u64 |
 /// | 13 | CHANGED | database u32, key bytes, token u64 |
 /// | 14 | DELAYED | attempt, age of the holder u64 |
+/// | 15 | EXECUTE with placement rules, from peer version 4 on | their id i64, and the fields of type 1 |
 ///
 /// A watch is database u32, key bytes, epoch u32, state bytes. A refusal is a u8: 1 conflict, 2
 /// unavailable with shard u32, 3 watch failed, 4 shard down with shard u32, 5 too large, 6 timed
@@ -55,7 +57,9 @@ public final class MessageCodec {
   public static void encode(TransactionMessage message, ByteBuf buffer) {
     FieldEncoder out = new FieldEncoder(buffer);
     switch (message) {
-      case Execute m -> writeExecute(out.u8(1), m);
+      case Execute m ->
+          writeExecute(
+              m.rulesId() == PlacementRules.NONE.id() ? out.u8(1) : out.u8(15).u64(m.rulesId()), m);
       case Heartbeat m -> out.u8(2).attempt(m.attempt());
       case Commit m -> out.u8(3).attempt(m.attempt()).position(m.decision());
       case Abort m -> out.u8(4).attempt(m.attempt()).flag(m.mayHaveCommitted());
@@ -111,7 +115,7 @@ public final class MessageCodec {
     int type = in.u8();
     TransactionMessage message =
         switch (type) {
-          case 1 -> readExecute(in);
+          case 1 -> readExecute(in, PlacementRules.NONE.id());
           case 2 -> new Heartbeat(in.attempt());
           case 3 -> new Commit(in.attempt(), in.position());
           case 4 -> new Abort(in.attempt(), in.flag());
@@ -125,18 +129,29 @@ public final class MessageCodec {
           case 12 -> new Await(in.u32(), in.u32(), in.bytes(), in.u64());
           case 13 -> new Changed(in.u32(), in.bytes(), in.u64());
           case 14 -> new Delayed(in.attempt(), in.u64());
+          case 15 -> readExecute(in, readRulesId(in));
           default -> throw new MalformedTransactionException("unknown message type " + type);
         };
     in.requireEnd();
     return message;
   }
 
-  private static Execute readExecute(FieldDecoder in) throws MalformedTransactionException {
+  private static long readRulesId(FieldDecoder in) throws MalformedTransactionException {
+    long id = in.i64();
+    if (id == PlacementRules.NONE.id()) {
+      throw new MalformedTransactionException("message type 15 names no placement rules");
+    }
+    return id;
+  }
+
+  private static Execute readExecute(FieldDecoder in, long rulesId)
+      throws MalformedTransactionException {
     return new Execute(
         in.attempt(),
         in.flag(),
         in.flag(),
         readSlots(in),
+        rulesId,
         in.list(MessageCodec::readWatch),
         new Step(in.list(FieldDecoder::claim), in.bytes()),
         in.oneOf(ENDINGS));

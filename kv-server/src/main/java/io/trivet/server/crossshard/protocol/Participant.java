@@ -6,7 +6,7 @@ import io.trivet.server.crossshard.protocol.TransactionMessage.Execute;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Finished;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Refused;
 import io.trivet.server.crossshard.protocol.TransactionRecord.Prepare;
-import io.trivet.storage.key.Slot;
+import io.trivet.storage.key.PlacementRules;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,8 +70,12 @@ final class Participant {
 
   /// The ranges must be equal, or claims on all shards could miss the slots of a split (E11).
   private boolean ownsAll(Execute request) {
+    PlacementRules rules = context.environment.branches().rules();
+    if (request.rulesId() != rules.id() && request.rulesId() != PlacementRules.ANY_ID) {
+      return false;
+    }
     for (Claim claim : request.step().claims()) {
-      if (claim instanceof Claim.Key key && !request.slots().contains(Slot.of(key.key().array()))) {
+      if (claim instanceof Claim.Key key && !request.slots().contains(rules.slotOf(key.key()))) {
         return false;
       }
     }

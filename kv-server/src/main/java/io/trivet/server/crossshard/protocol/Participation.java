@@ -13,7 +13,7 @@ import io.trivet.server.crossshard.protocol.TransactionMessage.Prepared;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Refused;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Working;
 import io.trivet.server.crossshard.protocol.TransactionRecord.Prepare;
-import io.trivet.storage.key.Slot;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.value.Bytes;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -343,9 +343,10 @@ final class Participation {
   }
 
   private List<String> writtenSlots() {
+    PlacementRules rules = context.environment.branches().rules();
     return claims.stream()
         .filter(Claim::isExclusive)
-        .map(claim -> claim instanceof Claim.Key key ? "" + Slot.of(key.key().array()) : "all")
+        .map(claim -> claim instanceof Claim.Key key ? "" + rules.slotOf(key.key()) : "all")
         .distinct()
         .toList();
   }

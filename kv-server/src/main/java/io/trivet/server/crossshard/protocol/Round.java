@@ -83,7 +83,15 @@ final class Round {
         boolean isFirst = !isOpen.test(shard);
         wave.put(
             shard,
-            new Execute(id, isFirst, mayWait, ranges.slotsOf(shard), part.watches, step, ending));
+            new Execute(
+                id,
+                isFirst,
+                mayWait,
+                ranges.slotsOf(shard),
+                ranges.assumedRulesId(),
+                part.watches,
+                step,
+                ending));
       }
       waves.add(wave);
     }
@@ -107,7 +115,15 @@ final class Round {
             Ending ending = votes ? Ending.PREPARE_OR_CONFIRM : Ending.HOLD;
             wave.put(
                 shard,
-                new Execute(id, false, false, ranges.slotsOf(shard), part.watches, step, ending));
+                new Execute(
+                    id,
+                    false,
+                    false,
+                    ranges.slotsOf(shard),
+                    ranges.assumedRulesId(),
+                    part.watches,
+                    step,
+                    ending));
           }
         });
     if (!wave.isEmpty()) {

@@ -88,6 +88,10 @@ final class RunningRequest {
     return request.watches();
   }
 
+  boolean changesRules() {
+    return request.changesRules();
+  }
+
   boolean isRetrying() {
     return isRetrying;
   }

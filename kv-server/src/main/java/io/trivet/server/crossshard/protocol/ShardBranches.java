@@ -1,5 +1,6 @@
 package io.trivet.server.crossshard.protocol;
 
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.value.Bytes;
 
 /// Creates the branches of this shard.
@@ -27,4 +28,9 @@ public interface ShardBranches {
   ///
   /// @return ends the calls
   Runnable listen(int database, Bytes key, Runnable changed);
+
+  /// The placement rules under which the shard serves throughout the epoch (E9).
+  default PlacementRules rules() {
+    return PlacementRules.NONE;
+  }
 }

@@ -2,6 +2,7 @@ package io.trivet.server.crossshard.protocol;
 
 import io.trivet.raft.SlotRange;
 import io.trivet.storage.Invariant;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.util.Arrays;
@@ -21,9 +22,22 @@ public final class ShardRanges {
   private final int[] firstSlots;
 
   private final int[] owners;
+  private final PlacementRules rules;
+  private final long assumedRulesId;
 
   /// @param ranges by shard number; they must cover each slot exactly once (E11)
+  public ShardRanges(Map<Integer, SlotRange> ranges, PlacementRules rules) {
+    this(ranges, rules, rules.id());
+  }
+
+  /// The ranges of a cluster without placement rules.
   public ShardRanges(Map<Integer, SlotRange> ranges) {
+    this(ranges, PlacementRules.NONE);
+  }
+
+  private ShardRanges(Map<Integer, SlotRange> ranges, PlacementRules rules, long assumedRulesId) {
+    this.rules = rules;
+    this.assumedRulesId = assumedRulesId;
     byShard = new TreeMap<>(ranges);
     int next = 0;
     for (SlotRange range : ranges.values().stream().sorted().toList()) {
@@ -37,6 +51,21 @@ public final class ShardRanges {
         (shard, range) -> owners[Arrays.binarySearch(firstSlots, range.first())] = shard);
   }
 
+  /// The same ranges, for an attempt that shards accept whatever their rules are.
+  public ShardRanges withAnyRules() {
+    return new ShardRanges(byShard, rules, PlacementRules.ANY_ID);
+  }
+
+  /// The rules that give each key its slot.
+  public PlacementRules rules() {
+    return rules;
+  }
+
+  /// See [TransactionMessage.Execute#rulesId].
+  long assumedRulesId() {
+    return assumedRulesId;
+  }
+
   /// The shard numbers, ascending.
   public SortedSet<Integer> shards() {
     return Collections.unmodifiableSortedSet(byShard.navigableKeySet());
@@ -44,7 +73,7 @@ public final class ShardRanges {
 
   /// The number of the shard that owns a key.
   public int shardOf(Bytes key) {
-    return ownerOf(Slot.of(key.array()));
+    return ownerOf(rules.slotOf(key));
   }
 
   /// The number of the shard that owns a slot.

@@ -40,11 +40,13 @@ public sealed interface TransactionMessage {
   /// @param isFirst whether it opens the branch; otherwise the branch must still exist
   /// @param mayWait whether the claims may queue (T4)
   /// @param slots those that home assumes the shard to own
+  /// @param rulesId of the placement rules that home assumes, or `ANY_ID`
   record Execute(
       AttemptId attempt,
       boolean isFirst,
       boolean mayWait,
       SlotRange slots,
+      long rulesId,
       List<Watch> watches,
       Step step,
       Ending ending)

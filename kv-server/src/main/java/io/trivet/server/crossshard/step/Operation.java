@@ -5,7 +5,18 @@ import io.trivet.storage.value.Bytes;
 import java.util.List;
 
 /// One part of a step. The operations of a step run in order, and each has one result.
-public sealed interface Operation {
+public sealed interface Operation
+    permits Operation.Run,
+        Operation.DryRun,
+        Operation.Savepoint,
+        Operation.RollBack,
+        Operation.Inspect,
+        Operation.Export,
+        Operation.RunBorrowing,
+        Operation.Adopt,
+        Operation.AdvanceClock,
+        Operation.Chunked,
+        RuleOperation {
 
   /// Executes a command on this shard's keys, as EXEC would: a blocking command does not wait, and
   /// an error is the reply and changes nothing.

@@ -86,7 +86,8 @@ public final class StepBuilder {
     return add(new Operation.AdvanceClock(timeUs));
   }
 
-  private int add(Operation operation) {
+  /// Adds any operation, and no claim.
+  public int add(Operation operation) {
     operations.add(operation);
     return operations.size() - 1;
   }

@@ -5,6 +5,8 @@ import io.trivet.server.crossshard.protocol.FieldDecoder;
 import io.trivet.server.crossshard.protocol.FieldEncoder;
 import io.trivet.server.crossshard.protocol.MalformedTransactionException;
 import io.trivet.server.resp.Request;
+import io.trivet.storage.key.PlacementRules;
+import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 
@@ -25,6 +27,9 @@ import java.util.List;
 ///
 ///  From peer version 4 on:
 ///  9 AdvanceClock  microseconds u64
+///  10 Search       rules bytes | isFirst flag
+///  11 ListKeys     rules bytes
+///  12 Relocate     rules bytes | list of (database u32 | key bytes) | list of bytes
 ///  16 Describe     run
 ///  17 Read         database u32 | key bytes | from u64 | to u64 | chunkBytes u32
 ///  18 Probe        database u32 | key bytes | chunk bytes
@@ -45,6 +50,9 @@ public final class StepCodec {
   private static final int ADOPT = 7;
   private static final int DRY_RUN = 8;
   private static final int ADVANCE_CLOCK = 9;
+  private static final int SEARCH = 10;
+  private static final int LIST_KEYS = 11;
+  private static final int RELOCATE = 12;
   private static final int DESCRIBE = 16;
   private static final int READ = 17;
   private static final int PROBE = 18;
@@ -83,6 +91,20 @@ public final class StepCodec {
       }
       case Operation.Adopt(Bytes changes) -> out.u8(ADOPT).bytes(changes);
       case Operation.Chunked(ChunkOperation chunked) -> write(out, chunked);
+      case RuleOperation ofRules -> write(out, ofRules);
+    }
+  }
+
+  private static void write(FieldEncoder out, RuleOperation operation) {
+    Bytes rules = Bytes.utf8(operation.rules().toString());
+    switch (operation) {
+      case RuleOperation.Search search -> out.u8(SEARCH).bytes(rules).flag(search.isFirst());
+      case RuleOperation.ListKeys _ -> out.u8(LIST_KEYS).bytes(rules);
+      case RuleOperation.Relocate move ->
+          out.u8(RELOCATE)
+              .bytes(rules)
+              .list(move.leaving(), (fields, key) -> fields.u32(key.database()).bytes(key.key()))
+              .list(move.arriving(), FieldEncoder::bytes);
     }
   }
 
@@ -133,6 +155,13 @@ public final class StepCodec {
       case EXPORT -> new Operation.Export(in.u32(), in.bytes(), in.flag());
       case RUN_BORROWING -> new Operation.RunBorrowing(run(in), in.list(FieldDecoder::bytes));
       case ADOPT -> new Operation.Adopt(in.bytes());
+      case SEARCH -> new RuleOperation.Search(rules(in), in.flag());
+      case LIST_KEYS -> new RuleOperation.ListKeys(rules(in));
+      case RELOCATE ->
+          new RuleOperation.Relocate(
+              rules(in),
+              in.list(fields -> new DatabaseKey(fields.u32(), fields.bytes())),
+              in.list(FieldDecoder::bytes));
       default -> new Operation.Chunked(chunkOperation(type, in));
     };
   }
@@ -149,6 +178,14 @@ public final class StepCodec {
       case FINISH -> new ChunkOperation.Finish(run(in), in.u64());
       default -> throw new MalformedTransactionException("unknown operation " + type);
     };
+  }
+
+  private static PlacementRules rules(FieldDecoder in) throws MalformedTransactionException {
+    try {
+      return PlacementRules.parse(ReplyCodec.text(in));
+    } catch (IllegalArgumentException e) {
+      throw new MalformedTransactionException("invalid placement rules: " + e.getMessage());
+    }
   }
 
   private static Operation.Run run(FieldDecoder in) throws MalformedTransactionException {

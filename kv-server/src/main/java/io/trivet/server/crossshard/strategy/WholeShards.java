@@ -3,6 +3,7 @@ package io.trivet.server.crossshard.strategy;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.ResponsePolicy;
+import io.trivet.server.command.ScanCursor;
 import io.trivet.server.crossshard.protocol.Claim;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.key.Slot;
@@ -52,7 +53,9 @@ final class WholeShards {
 
   /// Only the cursor's shard is asked, as outside a transaction.
   private Plan scan() {
-    long slot = Math.min(cursor(call.request().word(1)) >>> SLOT_SHIFT, Slot.COUNT - 1);
+    long slot =
+        Math.min(
+            ScanCursor.position(cursor(call.request().word(1))) >>> SLOT_SHIFT, Slot.COUNT - 1);
     int shard = planner.ranges().ownerOf((int) slot);
     long end = planner.ranges().slotsOf(shard).last() + 1L;
     return new Plan.Round(
@@ -62,11 +65,11 @@ final class WholeShards {
   }
 
   /// @param end the first slot after the shard's
-  private static Reply continued(Reply reply, long end) {
+  private Reply continued(Reply reply, long end) {
     List<? extends Reply> elements = Merging.elements(reply);
     long next = cursor(text(elements.getFirst()));
-    if (next == 0 || next >>> SLOT_SHIFT >= end) {
-      next = end == Slot.COUNT ? 0 : end << SLOT_SHIFT;
+    if (next == 0 || ScanCursor.position(next) >>> SLOT_SHIFT >= end) {
+      next = end == Slot.COUNT ? 0 : ScanCursor.of(end << SLOT_SHIFT, planner.ranges().rules());
     }
     return Reply.array(Reply.bulk(Long.toUnsignedString(next)), elements.getLast());
   }

@@ -10,7 +10,7 @@ import java.util.Map;
 public record NoPeers(ShardRanges ranges) implements Transport {
 
   public NoPeers(RunningShard shard) {
-    this(new ShardRanges(Map.of(shard.shard(), shard.slots())));
+    this(new ShardRanges(Map.of(shard.shard(), shard.slots())).withAnyRules());
   }
 
   @Override

@@ -156,7 +156,7 @@ public final class TransactionPort {
               : Objects.requireNonNull(now.map()).shards();
       Map<Integer, SlotRange> ranges =
           shards.stream().collect(Collectors.toMap(MapShard::number, MapShard::range));
-      last = new KnownRanges(now, new ShardRanges(ranges));
+      last = new KnownRanges(now, new ShardRanges(ranges, now.rules()));
       known = last;
     }
     return last.ranges();

@@ -64,7 +64,7 @@ final class FrameAppenderTest implements FrameRunner, AgentScheduler {
     storage.beginEpoch(1);
     storage.keyspace().hasOlderPeers(false);
     txn = storage.transaction();
-    appender = new FrameAppender(1, 1, storage, this, this, () -> Long.MAX_VALUE, stalls);
+    appender = new FrameAppender(1, 1, storage, this, this, () -> Long.MAX_VALUE, stalls, () -> {});
     appender.open();
   }
 

@@ -138,6 +138,7 @@ final class SimTransport implements Transport {
           request.isFirst() || reopens,
           request.mayWait() || cluster.has(TransactionPlant.FIRST_ATTEMPT_WAITS),
           cluster.has(TransactionPlant.SLOT_RANGE_IS_NOT_COMPARED) ? peer.slots : request.slots(),
+          request.rulesId(),
           request.watches(),
           request.step(),
           confirmsEarly ? Ending.PREPARE_OR_CONFIRM : request.ending());

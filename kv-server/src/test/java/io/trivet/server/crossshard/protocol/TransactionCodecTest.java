@@ -74,10 +74,10 @@ final class TransactionCodecTest {
     Step step = new Step(CLAIMS, Bytes.utf8("step"));
     Step none = new Step(List.of(), Bytes.EMPTY);
     return List.of(
-        new Execute(ID, true, true, SLOTS, watches, step, Ending.HOLD),
-        new Execute(ID, true, false, SLOTS, List.of(), step, Ending.PREPARE_OR_HOLD),
-        new Execute(ID, false, false, SLOTS, List.of(), none, Ending.PREPARE_OR_CONFIRM),
-        new Execute(ID, false, false, SLOTS, List.of(), none, Ending.CONFIRM),
+        new Execute(ID, true, true, SLOTS, 0, watches, step, Ending.HOLD),
+        new Execute(ID, true, false, SLOTS, 0, List.of(), step, Ending.PREPARE_OR_HOLD),
+        new Execute(ID, false, false, SLOTS, 0, List.of(), none, Ending.PREPARE_OR_CONFIRM),
+        new Execute(ID, false, false, SLOTS, 0, List.of(), none, Ending.CONFIRM),
         new Heartbeat(ID),
         new Commit(ID, POSITION),
         new Abort(ID, true),

@@ -1,0 +1,125 @@
+package io.trivet.server.crossshard.strategy;
+
+import io.trivet.server.crossshard.protocol.Claim;
+import io.trivet.server.crossshard.protocol.CrossShardRequest;
+import io.trivet.server.crossshard.protocol.Execution;
+import io.trivet.server.crossshard.protocol.Outcome;
+import io.trivet.server.crossshard.protocol.RequestMemory;
+import io.trivet.server.crossshard.protocol.ShardTransactions;
+import io.trivet.server.crossshard.protocol.Watch;
+import io.trivet.server.crossshard.step.RuleOperation;
+import io.trivet.server.crossshard.step.StepResult;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.storage.key.PlacementRules;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Gives all shards new placement rules, and moves the keys whose slot they change (ADR 0131).
+///
+/// It runs as two requests. In the first, each shard searches for those keys and reserves nothing.
+/// The second is a [RuleTransaction], which reserves all shards.
+///
+/// Threads: the shard's.
+public final class RuleChange implements CrossShardRequest {
+  private final Request request;
+  private final ShardTransactions transactions;
+  private final RequestMemory memory;
+  private final Consumer<Reply> done;
+  private RequestMemory.Lease results;
+  private boolean isSearched;
+  private Reply reply = Reply.OK;
+
+  /// What to change.
+  ///
+  /// @param basis the change fails if a shard has newer rules than these
+  /// @param maxKeys it also fails if it would move more
+  public record Request(PlacementRules basis, PlacementRules target, int maxKeys) {}
+
+  /// @param done gets OK once the change is committed, or an error
+  public RuleChange(
+      Request request, ShardTransactions transactions, RequestMemory memory, Consumer<Reply> done) {
+    this.request = request;
+    this.transactions = transactions;
+    this.memory = memory;
+    this.done = done;
+    this.results = memory.lease();
+  }
+
+  /// Begins the change.
+  public void start() {
+    transactions.submit(this);
+  }
+
+  @Override
+  public List<Claim> claims() {
+    return isSearched ? List.of(new Claim.Shard(true)) : List.of();
+  }
+
+  @Override
+  public List<Watch> watches() {
+    return List.of();
+  }
+
+  @Override
+  public RequestMemory.Lease resultMemory() {
+    return results;
+  }
+
+  @Override
+  public boolean changesRules() {
+    return true;
+  }
+
+  /// It must not keep the other shards reserved while one is down.
+  @Override
+  public boolean waitsForShards() {
+    return !isSearched;
+  }
+
+  @Override
+  public void execute(Execution execution) {
+    if (isSearched) {
+      new RuleTransaction(execution, request, error -> reply = error).start();
+    } else {
+      search(execution, true);
+    }
+  }
+
+  /// Shards that are done are asked too, which keeps their search from timing out.
+  private void search(Execution execution, boolean isFirst) {
+    execution.runChunk(
+        RuleTransaction.steps(
+            execution, _ -> List.of(new RuleOperation.Search(request.target(), isFirst))),
+        answers -> {
+          if (answers.values().stream()
+              .allMatch(each -> StepResult.decode(each).reply(0).equals(Reply.integer(1)))) {
+            execution.commit();
+          } else {
+            search(execution, false);
+          }
+        });
+  }
+
+  @Override
+  public void abandoned() {
+    reply = Reply.OK;
+  }
+
+  @Override
+  public void ended(Outcome outcome) {
+    results.release();
+    if (outcome instanceof Outcome.Completed && !isSearched) {
+      isSearched = true;
+      results = memory.lease();
+      start();
+    } else if (outcome instanceof Outcome.TooLarge) {
+      done.accept(Reply.error(ErrorText.RULES_TOO_LARGE));
+    } else {
+      done.accept(
+          Outcomes.answer(outcome, reply, false) instanceof Answer.Replied(Reply answer)
+              ? answer
+              : Reply.error(ErrorText.RULES_INTERRUPTED));
+    }
+  }
+}

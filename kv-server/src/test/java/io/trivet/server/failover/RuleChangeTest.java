@@ -1,0 +1,111 @@
+package io.trivet.server.failover;
+
+import static io.trivet.raft.agent.SimWorld.MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.testing.TestSeeds;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Changes of the placement rules in a simulated cluster, with the real storage, replication and
+/// request path. The history of the moved keys must be strictly serializable (E9, ADR 0131).
+@ExtendWith(SimSeeds.class)
+final class RuleChangeTest {
+  private int changes;
+
+  @Test
+  void nodePortsAnswerEveryRequestWhileRulesChange() {
+    TestSeeds.required(1)
+        .forEach(seed -> {
+          SimLedgers ledgers = new SimLedgers(seed, SimPlant.NONE);
+          SimRuleChanges rules = new SimRuleChanges(ledgers.cluster);
+          SimSeeds.run(
+              RuleChangeTest.class,
+              seed,
+              () -> {
+                ledgers.simulation.runWith(
+                    () -> {
+                      start(ledgers.cluster, rules);
+                      ledgers.simulation.pass(4_000 * MS);
+                      rules.stop();
+                    },
+                    () -> changes += rules.finish());
+                return rules;
+              });
+          assertThat(ledgers.machines.history.requests())
+              .filteredOn(request -> request.firstKey().toString().startsWith("job:"))
+              .isNotEmpty()
+              .extracting(request -> request.error)
+              .as("seed %d", seed)
+              .containsOnly("");
+        });
+    assertThat(changes).isPositive();
+  }
+
+  @Tag("simulations")
+  @Test
+  void movedKeysSurviveRandomFaults() {
+    TestSeeds.required(4)
+        .forEach(seed -> {
+          SimulatedCluster cluster = SimulatedCluster.upgraded(seed, SimPlant.NONE, 3);
+          SimRuleChanges rules = new SimRuleChanges(cluster);
+          SimSeeds.run(
+              RuleChangeTest.class,
+              seed,
+              () -> {
+                cluster.simulation.run(
+                    () -> start(cluster, rules), rules::stop, () -> changes += rules.finish());
+                return rules;
+              });
+        });
+    assertThat(changes).isPositive();
+  }
+
+  /// The frames are the prepare, the batches that delete, set the rules and create, and the
+  /// cleanup.
+  @Tag("simulations")
+  @Test
+  void aPrimaryMayDieAtAnyFrameOfAChange() {
+    TestSeeds.required(4)
+        .forEach(seed -> {
+          SimLedgers ledgers = new SimLedgers(seed, SimPlant.NONE);
+          SimRuleChanges rules = new SimRuleChanges(ledgers.cluster);
+          SimSeeds.run(
+              RuleChangeTest.class,
+              seed,
+              () -> {
+                ledgers.simulation.runWith(
+                    () -> killPrimaries(ledgers, rules), () -> changes += rules.finish());
+                return rules;
+              });
+        });
+    assertThat(changes).isPositive();
+  }
+
+  private static void killPrimaries(SimLedgers ledgers, SimRuleChanges rules) {
+    SimMachines machines = ledgers.machines;
+    start(ledgers.cluster, rules);
+    for (int round = 0; round < 3; round++) {
+      machines.areClientsHeld = false;
+      ledgers.simulation.pass(300 * MS);
+      machines.areClientsHeld = true;
+      ledgers.simulation.pass(200 * MS);
+      ledgers.failAtFrame(
+          ledgers.world.random.nextInt(9),
+          copy ->
+              machines.stopFor(
+                  copy.machine, ledgers.world.between(MS, 1_500 * MS), copy.machine::killed));
+      ledgers.await("the fault", () -> !ledgers.isFaultPending());
+      ledgers.simulation.pass(2_500 * MS);
+    }
+    rules.stop();
+  }
+
+  private static void start(SimulatedCluster cluster, SimRuleChanges rules) {
+    cluster.machines.areClientsHeld = true;
+    cluster.awaitRedundancy();
+    cluster.machines.areClientsHeld = false;
+    rules.start();
+  }
+}
