@@ -77,9 +77,9 @@ final class AotTraining implements Callable<Integer> {
     kv("import", file, work, "--dir=" + directory.resolve("imported"));
   }
 
-  /// Three nodes in this process become a cluster, which forwards commands, splits a shard and
-  /// moves members to a fourth node. Clients would otherwise wait while the first split or move
-  /// loads its classes.
+  /// Three nodes in this process become a cluster, which forwards and coordinates commands, splits
+  /// a shard and moves members to a fourth node. Clients would otherwise wait while the first split
+  /// or move loads its classes.
   private static void trainCluster(Path directory) throws IOException {
     int port = LocalPorts.freeRow(FIRST_PORT, (NODES + 1) * PORTS_OF_A_NODE);
     List<String> create = new ArrayList<>(List.of("cluster", "create", "--yes", "--wait=600"));
@@ -122,6 +122,7 @@ final class AotTraining implements Callable<Integer> {
     String node = "127.0.0.1:" + port;
     try {
       bench(port, "--populate=2000", "--keys=2000", "--mix=get=50,set=50");
+      trainAcrossShards(port);
       kv("cluster", "reshard", node, "--shard=1", "--yes", "--timeout=30");
       kv("cluster", "add-node", newNode, node, "--yes", "--timeout=30");
       kv("cluster", "rebalance", node, "--yes", "--timeout=30");
@@ -130,6 +131,12 @@ final class AotTraining implements Callable<Integer> {
     } catch (IOException _) {
       // The command has printed the reason.
     }
+  }
+
+  private static void trainAcrossShards(int port) throws IOException {
+    bench(port, "--keys=2000", "--command=MSET {key} {value} a{key} {value} b{key} {value}");
+    bench(port, "--keys=2000", "--command=MGET {key} a{key} b{key}");
+    bench(port, "--keys=2000", "--command=EVAL return(redis.call('incr',KEYS[2])) 2 {key} n{key}");
   }
 
   private static Closeable start(int port, Path directory, String... more) throws IOException {

@@ -35,41 +35,49 @@ import picocli.CommandLine.UnmatchedArgumentException;
     description = "Runs, operates and tests Trivet, a Redis-protocol sharded key-value server.",
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
-    synopsisSubcommandLabel = "COMMAND",
-    subcommands = {
-      ServerCommand.class,
-      Cluster.class,
-      Group.class,
-      Doctor.class,
-      Drill.class,
-      Verify.class,
-      Backup.class,
-      Restore.class,
-      Import.class,
-      Export.class,
-      Bench.class,
-      Log.class,
-      Completion.class,
-      HelpCommand.class,
-      ManPage.class,
-      AotTraining.class
-    })
+    synopsisSubcommandLabel = "COMMAND")
 public final class Main {
+  private static final List<Class<?>> SUBCOMMANDS =
+      List.of(
+          ServerCommand.class,
+          Cluster.class,
+          Group.class,
+          Doctor.class,
+          Drill.class,
+          Verify.class,
+          Backup.class,
+          Restore.class,
+          Import.class,
+          Export.class,
+          Bench.class,
+          Log.class,
+          Completion.class,
+          HelpCommand.class,
+          ManPage.class,
+          AotTraining.class);
+
   private Main() {}
 
   /// Runs the command line and ends the process with its exit code.
   public static void main(String[] args) {
     Locale.setDefault(Locale.ROOT); // programs read our numbers, and not all locales have 0 to 9
-    System.exit(commandLine().execute(AtSigns.escape(ServerCommand.shieldValues(args))));
+    // Building every subcommand would delay the start of each node.
+    boolean isServer = args.length > 0 && args[0].equals(ServerCommand.NAME);
+    CommandLine line = commandLine(isServer ? List.of(ServerCommand.class) : SUBCOMMANDS);
+    System.exit(line.execute(AtSigns.escape(ServerCommand.shieldValues(args))));
   }
 
   /// The whole command with its subcommands and its way to tell errors, ready to execute.
   static CommandLine commandLine() {
-    CommandLine line =
-        new CommandLine(new Main())
-            .setCaseInsensitiveEnumValuesAllowed(true)
-            .setParameterExceptionHandler(Main::tellUsageError)
-            .setExecutionExceptionHandler(Main::tellFailure);
+    return commandLine(SUBCOMMANDS);
+  }
+
+  private static CommandLine commandLine(List<Class<?>> subcommands) {
+    CommandLine line = new CommandLine(new Main());
+    subcommands.forEach(line::addSubcommand);
+    line.setCaseInsensitiveEnumValuesAllowed(true)
+        .setParameterExceptionHandler(Main::tellUsageError)
+        .setExecutionExceptionHandler(Main::tellFailure);
     ServerCommand.passWords(line);
     HelpFlag.install(line);
     line.getCommandSpec()
