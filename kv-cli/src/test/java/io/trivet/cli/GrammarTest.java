@@ -42,6 +42,7 @@ final class GrammarTest {
           Map.entry("cluster cancel", "[ADDRESS]"),
           Map.entry("cluster create", "[ADDRESS] ADDRESS"),
           Map.entry("cluster failover", "[ADDRESS] --shard 1"),
+          Map.entry("cluster colocate", "[ADDRESS] app:"),
           Map.entry("cluster rebalance", "[ADDRESS]"),
           Map.entry("cluster recover", "[ADDRESS]"),
           Map.entry("cluster remove-node", "[ADDRESS] n1"),

@@ -14,7 +14,7 @@ final class PeerFormatsTest {
   /// How many alternatives each type has in that version.
   private static final Map<String, Integer> ALTERNATIVES =
       Map.ofEntries(
-          Map.entry("storage.effect.EffectType", 29),
+          Map.entry("storage.effect.EffectType", 30),
           Map.entry("storage.key.RecordKind", 20),
           Map.entry("storage.value.StreamChange", 15),
           Map.entry("storage.value.ValueType", 6),

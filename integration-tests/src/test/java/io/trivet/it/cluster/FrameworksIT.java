@@ -57,7 +57,13 @@ final class FrameworksIT {
       frameworks.put("expiry events", Framework.python("expiry", port, otherPort));
       frameworks.put("Socket.IO", Framework.node("socketio", port, otherPort));
       cluster.awaitWhole();
-      fetchAll(leaveAll("first"), "first");
+      Map<String, String> colocated = leaveAll("first");
+      // This moves the queues, and from here on their requests span shards.
+      assertThat(cluster.kv("colocate", "--remove", "bull:*:", "celery", "rq:").output())
+          .contains("Placement rules:")
+          .doesNotContain("bull");
+      cluster.awaitWhole();
+      fetchAll(colocated, "first");
       Map<String, String> tickets = leaveAll("before");
       KvCluster.kill(killedPort);
       fetchAll(tickets, "before");

@@ -85,6 +85,8 @@ final class LeftOut {
         "is a command of ours; ClusterRecoverTest has it",
         "cluster|quorums cluster|rebuild-quorum");
     because(
+        "changes the placement rules of a cluster, which Redis does not have", "cluster|colocate");
+    because(
         "is a command of ours; ClusterTransferTest has it",
         "cluster|transactions cluster|resolve-transaction");
     because(

@@ -30,7 +30,12 @@ record CasePlan(
       long callSeed = random.nextLong();
       if (isAccepted(command, type, callSeed, new KeyNames(id, false), reference)) {
         boolean isSpread = scenario.placement() == Placement.ACROSS_SHARDS;
-        return build(scenario, command, type, callSeed, new KeyNames(id, isSpread));
+        return build(
+            scenario,
+            command,
+            type,
+            callSeed,
+            scenario.movesKeys() ? KeyNames.untagged(id) : new KeyNames(id, isSpread));
       }
     }
     throw new AssertionError("CallGenerator needs values for the arguments of " + command.name());

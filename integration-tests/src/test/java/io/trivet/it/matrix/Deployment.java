@@ -50,6 +50,7 @@ final class Deployment implements AutoCloseable {
 
   private double knownFailovers;
   private long fillers;
+  private boolean hasRule;
 
   /// Starts only the references.
   Deployment(Path root, Server server, boolean isCluster) throws IOException {
@@ -132,6 +133,11 @@ final class Deployment implements AutoCloseable {
         startNode(owner);
       }
       case SPLIT -> cluster.done("reshard @%d --shard %d --yes".formatted(owner, ownerShard()));
+      case RULE_CHANGE -> {
+        cluster.done(
+            "colocate @%d %s%s".formatted(owner, KeyNames.RULE, hasRule ? " --remove" : ""));
+        hasRule = !hasRule;
+      }
       case MOVE -> {
         int added = nodes.getLast() + 1;
         startNode(added);

@@ -10,24 +10,38 @@ final class KeyNames {
   /// What all keys of all cases start with.
   static final String PREFIX = "case:";
 
+  /// Keeps the [#untagged] keys of each case together.
+  static final String RULE = PREFIX + "untagged:*:";
+
   private final String prefix;
+  private final List<String> tags;
   private final boolean isSpread;
   private int count;
 
   KeyNames(String caseId, boolean isSpread) {
+    this(caseId, isSpread, TAGS);
+  }
+
+  private KeyNames(String caseId, boolean isSpread, List<String> tags) {
+    this.tags = tags;
     this.prefix = PREFIX + caseId + ":";
     this.isSpread = isSpread;
+  }
+
+  /// Names that are spread over the shards unless the [#RULE] is set.
+  static KeyNames untagged(String caseId) {
+    return new KeyNames("untagged:" + caseId, true, List.of("a", "b", "c"));
   }
 
   /// A new key. Across shards, all but the second and third share a shard, to exceed its memory.
   String next() {
     int index = count++;
-    return prefix + TAGS.get(isSpread && index < TAGS.size() ? index : 0) + index;
+    return prefix + tags.get(isSpread && index < TAGS.size() ? index : 0) + index;
   }
 
   /// A helper key. Across shards, its shard is not that of the first key.
   String named(String name) {
-    return prefix + TAGS.get(isSpread ? 1 : 0) + name;
+    return prefix + tags.get(isSpread ? 1 : 0) + name;
   }
 
   /// The key that a pattern of SORT leads to for an element, or for `*` that pattern.

@@ -71,7 +71,10 @@ record Scenario(
     FAILOVER,
     SPLIT,
     MOVE,
-    RESTART;
+    RESTART,
+
+    /// A placement rule is added or removed.
+    RULE_CHANGE;
 
     /// Whether a process exits, so that a request can be left without a reply.
     boolean stopsNode() {
@@ -120,6 +123,11 @@ record Scenario(
       case MANY_ELEMENTS, BEYOND_MEMORY, MANY_KEYS -> server.isCache() ? 1 : 2;
       case BEYOND_NODE -> 1;
     };
+  }
+
+  /// Whether the event moves the keys. Larger data could exceed the limit of a move.
+  boolean movesKeys() {
+    return event == Event.RULE_CHANGE && (data == Data.SMALL || data == Data.MOSTLY_EXPIRED);
   }
 
   /// The database that the client selects.

@@ -3,7 +3,6 @@ package io.trivet.cli.cluster;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.cluster.ConfiguredUsers;
-import io.trivet.server.view.RulesSetting;
 import io.trivet.storage.key.PlacementRules;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,7 @@ final class SharedSettings {
   static SortedMap<String, String> withDefaultRules(List<Founder> founders) {
     SortedMap<String, String> shared = of(founders);
     if (founders.stream().allMatch(each -> peerVersion(each) >= PeerVersions.WITH_LARGE_REQUESTS)) {
-      shared.put(RulesSetting.NAME, DEFAULT_RULES.toString());
+      shared.put(ClusterMap.PLACEMENT_RULES, DEFAULT_RULES.toString());
     }
     return shared;
   }

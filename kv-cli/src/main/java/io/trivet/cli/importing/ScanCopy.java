@@ -96,8 +96,8 @@ final class ScanCopy implements Closeable {
       countKeys();
       for (int i = 0; i < feeds.size() && isComplete; i++) {
         Set<Bytes> keys = new HashSet<>(changes.get(i).keys());
-        keys.addAll(includesStreams ? streams : Set.of());
-        isComplete = compare(feeds.get(i).source(), keys, hasTime);
+        keys.addAll(includesStreams && i == 0 ? streams : Set.of());
+        isComplete = compare(keys, hasTime);
       }
     }
     for (int i = 0; i < feeds.size() && !isComplete; i++) {
@@ -156,7 +156,17 @@ final class ScanCopy implements Closeable {
     return isComplete.get();
   }
 
-  private boolean compare(SourceNode source, Collection<Bytes> keys, BooleanSupplier hasTime)
+  /// A placement rule lets a node report keys outside its slots. The owner of the slot forwards.
+  private boolean compare(Collection<Bytes> keys, BooleanSupplier hasTime) throws IOException {
+    for (ChangeFeed feed : feeds) {
+      if (!compareAt(feed.source(), keys, hasTime)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean compareAt(SourceNode source, Collection<Bytes> keys, BooleanSupplier hasTime)
       throws IOException {
     List<Bytes> own = keys.stream().filter(source.scope()::has).toList();
     for (int database : databases) {

@@ -16,7 +16,6 @@ import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MapText;
 import io.trivet.raft.map.Move;
 import io.trivet.raft.map.Operation;
-import io.trivet.server.view.RulesSetting;
 import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
@@ -79,7 +78,7 @@ public final class Shards {
     isCluster = "1".equals(info.get("cluster_enabled"));
     if (isCluster) {
       ClusterMap map = map(client);
-      rules = RulesSetting.of(map);
+      rules = PlacementRules.parseOrNone(map.settings().get(ClusterMap.PLACEMENT_RULES));
       readMap(map, login);
     } else {
       rules = PlacementRules.NONE;

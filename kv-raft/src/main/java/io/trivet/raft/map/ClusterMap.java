@@ -53,6 +53,9 @@ public record ClusterMap(
   /// The setting with the peer version that all nodes know; a map of the first one lacks it.
   public static final String PEER_VERSION = "peer-version";
 
+  /// The setting with the placement rules. Persistent: never change, never reuse.
+  public static final String PLACEMENT_RULES = "placement-rules";
+
   /// Of a new cluster, and of every map in format 1.
   public static final int DEFAULT_COPIES = 2;
 

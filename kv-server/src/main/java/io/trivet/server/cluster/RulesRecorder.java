@@ -40,7 +40,8 @@ public final class RulesRecorder {
         && facts.shards().stream().allMatch(ShardFacts::isServed)
         && !facts.rules().equals(RulesSetting.of(map))
         && isProposing.compareAndSet(false, true)) {
-      voters.accept(map.edit().setting(RulesSetting.NAME, facts.rules().toString()).build());
+      voters.accept(
+          map.edit().setting(ClusterMap.PLACEMENT_RULES, facts.rules().toString()).build());
       try {
         var _ = timer.schedule(RootTask.of(this::checkAgain), 1, TimeUnit.SECONDS);
       } catch (RejectedExecutionException _) {

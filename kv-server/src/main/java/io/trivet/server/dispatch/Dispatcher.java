@@ -206,6 +206,13 @@ public final class Dispatcher implements AutoCloseable {
     if (route instanceof Route.Local local) { // the common case, ahead of the slower switch
       return at(local, client).serve(client, spec, request);
     }
+    boolean leavesMember =
+        route instanceof Route.Forward
+            || route instanceof Route.Scatter
+            || route instanceof Route.Coordinate;
+    if (leavesMember && session.isOnShardPort() && isPaused(client, spec, request)) {
+      return RequestState.AGAIN; // a planned failover is about to close the connection
+    }
     Runnable shown = services.observer().routed(route, spec, session, request);
     RequestState outcome = follow(route, client, spec, request);
     if (outcome != RequestState.AGAIN) {
@@ -326,14 +333,20 @@ public final class Dispatcher implements AutoCloseable {
     if (refusal != null) {
       return refuse(session, spec, refusal);
     }
+    return isPaused(client, spec, request) ? RequestState.AGAIN : null;
+  }
+
+  /// Parks the client if a pause holds its request.
+  private boolean isPaused(RoutedClient client, CommandSpec spec, Request request) {
+    Session session = client.session();
     if (services.clientPause().holds(spec, session.transaction())
         && !session.isNodeRelay()
         && !scripting.passesPause(session, spec, request, time.nowMs())) {
       session.held();
       services.clientPause().hold(spec, session.transaction(), client.loop(), client::retry);
-      return RequestState.AGAIN;
+      return true;
     }
-    return null;
+    return false;
   }
 
   /// Queues or executes a request that is this member's, once log and memory have room for it.

@@ -32,4 +32,7 @@ public interface GroupClients {
 
   /// A standby has come to be in sync, or is so no more.
   void standbyChanged(GroupMember standby, GroupMember primary, boolean isInSync);
+
+  /// Closes the connections of a standby, which goes on serving new ones.
+  default void disconnect() {}
 }

@@ -18,6 +18,7 @@ import io.trivet.server.replication.SessionProgress;
 import io.trivet.server.replication.StandbySessions;
 import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.GroupFacts;
+import io.trivet.server.view.ServingState;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.member.Storage;
 import java.util.Objects;
@@ -110,6 +111,14 @@ final class PrimaryRole implements AgentListener, SessionListener {
     this.view = view;
     this.copies = view.copies();
     storage.keyspace().hasOlderPeers(true); // until the configuration is known
+    storage.keyspace().ruleHistory().whenChanged(this::rulesChanged);
+  }
+
+  /// A standby's client may be blocked on a key that has left the shard.
+  private void rulesChanged() {
+    if (view.serving() instanceof ServingState.Standby) {
+      clients.disconnect();
+    }
   }
 
   /// Has the agent asked from now on.

@@ -2,8 +2,6 @@ package io.trivet.server.forward;
 
 import io.trivet.server.acl.OnBehalf;
 import io.trivet.server.command.AclCategory;
-import io.trivet.server.command.CommandFlag;
-import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.command.FlowHandler;
@@ -120,7 +118,7 @@ final class Forwarder implements RemoteRoutes {
           case KEYS -> gather(pending, route, spec, request);
           case ALL ->
               gather(
-                  KeyspaceRead.wrap(askerOfAll(spec, request), lanes, route, spec, request),
+                  KeyspaceBroadcast.wrap(askerOfAll(spec, request), lanes, route, spec, request),
                   route,
                   spec,
                   request);
@@ -189,8 +187,7 @@ final class Forwarder implements RemoteRoutes {
 
   /// Only on the client's own lanes does the invalidation of a flush arrive with its reply.
   private Asker askerOfAll(CommandSpec spec, Request request) {
-    boolean isFlush = spec.has(CommandFlag.WRITE) && spec.group() != CommandGroup.SCRIPTING;
-    return isFlush && pending.tracked() != null
+    return KeyspaceBroadcast.isFlush(spec) && pending.tracked() != null
         ? pending
         : pending.slowly(scripts.leaves(spec, request));
   }

@@ -239,6 +239,7 @@ final class Lane {
       handBack(known);
       return;
     }
+    isObsolete = false; // the known placement rules may have gone back and forth
     Target.Place place = target.find(known);
     if (place != null) {
       connection = LaneConnection.open(loop, this, place);

@@ -45,6 +45,11 @@ public final class ServedClients implements GroupClients {
   }
 
   @Override
+  public void disconnect() {
+    var _ = listener.closeClients();
+  }
+
+  @Override
   public CompletionStage<?> passLoops() {
     return listener.passLoops();
   }

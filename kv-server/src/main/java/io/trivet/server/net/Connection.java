@@ -84,7 +84,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
   private final RequestInput input;
   private final Session session;
   private final Router router;
-
   private final SocketEnds ends;
   private final @Nullable MemberBinding binding;
   private final @Nullable AssumedLayout assumed;
@@ -139,7 +138,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
   }
 
   RemoteRoutes startForwarding(Forwarding forwarding, LocalShards members) {
-    return remoteRoutes = forwarding.of(this, loop.eventLoop(), members);
+    remoteRoutes = forwarding.of(this, loop.eventLoop(), members);
+    return remoteRoutes;
   }
 
   Outbox outbox() {

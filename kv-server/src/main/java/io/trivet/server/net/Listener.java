@@ -20,6 +20,7 @@ import io.trivet.raft.peer.SocketText;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.ReplyGate;
 import io.trivet.server.dispatch.Dispatcher;
+import io.trivet.server.dispatch.RemoteRoutes;
 import io.trivet.server.execute.Client;
 import io.trivet.server.forward.ForwardPort;
 import io.trivet.server.forward.Forwarding;
@@ -342,11 +343,12 @@ public final class Listener implements AutoCloseable {
     Multiplexer shared = channel.pipeline().get(Multiplexer.class);
     if (shared != null) {
       channel.eventLoop().execute(RootTask.of(() -> shared.endService(isAnswering)));
-    } else if (client == null
-        || (client.entrance() == Entrance.MEMBER && client.session().tracker() == null)) {
+    } else if (client == null) {
       var _ = channel.close();
     } else if (client.entrance() == Entrance.MEMBER) {
-      client.onLoop(RootTask.of(client::dismiss));
+      channel
+          .eventLoop()
+          .execute(RootTask.of(() -> closeAfterForwarded(client, Connection.LAST_WORD_MS)));
     } else {
       channel
           .eventLoop()
@@ -358,6 +360,26 @@ public final class Listener implements AutoCloseable {
               }));
     }
     return done;
+  }
+
+  /// Another shard may already have executed what the client of a shard port waits for.
+  private static void closeAfterForwarded(Connection client, long leftMs) {
+    RemoteRoutes remote = client.remoteRoutes();
+    if (remote == null && client.session().tracker() == null) {
+      var _ = client.channel().close();
+    } else if (remote == null || leftMs == 0 || !client.channel().isOpen()) {
+      client.dismiss();
+    } else {
+      if (leftMs == Connection.LAST_WORD_MS && client.session().waitsForOthers()) {
+        var _ = remote.recallWait();
+      }
+      long nextMs = remote.isIdle() && !remote.isAwaited() ? 0 : leftMs - 1;
+      var _ =
+          client
+              .loop()
+              .schedule(
+                  RootTask.of(() -> closeAfterForwarded(client, nextMs)), 1, TimeUnit.MILLISECONDS);
+    }
   }
 
   /// Ends when every event loop came round.

@@ -43,7 +43,7 @@ record ClientOrigin(Session session, LocalShards members, InFlight inFlight, Wri
   @Override
   public @Nullable LocalMember primary(ShardFacts shard) {
     LocalMember member = members.of(shard.number());
-    if (member == null || session.tracker() != null) {
+    if (member == null || session.tracker() != null || alwaysForwards()) {
       return null;
     }
     GroupAccess group = member.server().group();
@@ -62,6 +62,12 @@ record ClientOrigin(Session session, LocalShards members, InFlight inFlight, Wri
   @Override
   public int watchedShard() {
     return inFlight.watchedShard();
+  }
+
+  /// The session of a shard port could not use several slots.
+  @Override
+  public boolean alwaysForwards() {
+    return !session.isOnOwnPort();
   }
 
   @Override

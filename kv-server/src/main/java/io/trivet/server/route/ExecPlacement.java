@@ -70,6 +70,7 @@ record ExecPlacement(Transaction transaction, int slot, ClusterFacts facts, Orig
   private boolean needsCoordinator() {
     if (slot == KeySlot.SEVERAL
         || transaction.hasRemoteWatches()
+        || (origin.alwaysForwards() && transaction.watchedShard() != NO_SHARD)
         || (facts.shards().size() > 1
             ? CrossShardRules.reservesAllShards(transaction)
             : CrossShardRules.isRefusedByOneShard(transaction))) {

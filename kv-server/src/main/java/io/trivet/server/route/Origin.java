@@ -28,6 +28,11 @@ interface Origin {
   /// The shard to which the client's WATCH was forwarded before peer version 3; 0 if there is none.
   int watchedShard();
 
+  /// Whether the request leaves its session even for a primary on this node.
+  default boolean alwaysForwards() {
+    return false;
+  }
+
   /// Whether this node can publish the messages of a transaction whose data are elsewhere.
   boolean canPublish();
 

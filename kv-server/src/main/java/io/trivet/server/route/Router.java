@@ -147,6 +147,7 @@ public final class Router {
     boolean isRefused = !(route instanceof Route.Local);
     if ((isRefused || spec.handler() == FlowHandler.EXEC) && isStandbyOfAll()) {
       session.stray().judged(spec, isRefused);
+      return route; // its clients must find the primary, which has every slot
     }
     return shardPort == null ? route : shardPort.route(route, spec, request);
   }

@@ -2,6 +2,7 @@ package io.trivet.server.route;
 
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -49,6 +50,12 @@ final class ShardPortRouter {
 
   private Route reconsider(Route atMember, CommandSpec spec, Request request) {
     Transaction transaction = session.transaction();
+    if (remote != null
+        && spec.routing().request() == RequestPolicy.WRITTEN_SHARDS
+        && ClusterRules.isPrimary(session.server().group().serving())) {
+      remote.router.wroteTo(session.member().shard());
+      return remote.router.route(spec, request);
+    }
     boolean isExec = spec.handler() == FlowHandler.EXEC;
     boolean forwards =
         atMember instanceof Route.Local

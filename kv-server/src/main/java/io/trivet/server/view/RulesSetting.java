@@ -6,8 +6,6 @@ import io.trivet.storage.key.PlacementRules;
 /// The placement rules in the cluster map. They are what an empty shard begins with; the shards'
 /// data decide which are in force (ADR 0131).
 public final class RulesSetting {
-  /// The name of the setting. Persistent: never change, never reuse.
-  public static final String NAME = "placement-rules";
 
   private RulesSetting() {}
 
@@ -15,7 +13,6 @@ public final class RulesSetting {
   ///
   /// @throws IllegalArgumentException if they are invalid
   public static PlacementRules of(ClusterMap map) {
-    String text = map.settings().get(NAME);
-    return text == null ? PlacementRules.NONE : PlacementRules.parse(text);
+    return PlacementRules.parseOrNone(map.settings().get(ClusterMap.PLACEMENT_RULES));
   }
 }

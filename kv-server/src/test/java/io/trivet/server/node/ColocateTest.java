@@ -1,19 +1,20 @@
 package io.trivet.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.FirstMap;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.crossshard.protocol.KeyPrefixes;
 import io.trivet.server.redis.RedisTalk;
-import io.trivet.server.view.RulesSetting;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -148,19 +149,47 @@ final class ColocateTest {
         run("RPUSH " + key + " x");
         assertThat(shard.next()).isEqualTo("x");
         assertThat(run(shard, "SORT %s ALPHA GET {%<s}*".formatted(key))).containsExactly("[1]");
+        String both = "#!lua\nreturn redis.call('EXISTS', KEYS[1], KEYS[2])";
+        assertThat(shard.ask("EVAL", both, "2", key, "{" + key + "}x")).isEqualTo("2");
+        assertThat(shard.ask("WAIT", "1", "10000")).isEqualTo("1");
         assertThat(shard.ask("MGET", key, "unrelated")).contains("CROSSSLOT");
       }
     }
     assertThat(keysInSlotOf("bull:mail:")).isEqualTo(KEYS);
   }
 
+  @Test
+  void aChangeClosesClientsThatAreBlockedOnAStandbyOrThroughAShardPort() throws Exception {
+    create(2);
+    try (RedisTalk reader = copyOfStandardSlot("app:s", 1);
+        RedisTalk worker = primaryOfStandardSlot("bull:mail:wait")) {
+      run(reader, "READONLY");
+      reader.sendLines("XREAD BLOCK 0 STREAMS app:s $");
+      worker.sendLines("BLPOP bull:mail:wait {bull:mail:wait}x 0");
+
+      run("CLUSTER COLOCATE ADD app:");
+
+      for (RedisTalk blocked : List.of(reader, worker)) {
+        assertThatThrownBy(() -> blocked.next(2))
+            .isInstanceOf(IOException.class)
+            .isNotInstanceOf(SocketTimeoutException.class);
+      }
+    }
+    assertThat(run("RPUSH bull:mail:wait x; LLEN bull:mail:wait")).containsExactly("1", "1");
+  }
+
   private RedisTalk primaryOfStandardSlot(String key) throws IOException {
+    return copyOfStandardSlot(key, 0);
+  }
+
+  private RedisTalk copyOfStandardSlot(String key, int copy) throws IOException {
     int slot = Slot.of(Bytes.utf8(key).array());
     for (Object each : (List<?>) client.askTree("CLUSTER", "SLOTS")) {
       List<?> range = (List<?>) each;
       if (number(range.get(0)) <= slot && slot <= number(range.get(1))) {
         Socket socket =
-            new Socket(InetAddress.getLoopbackAddress(), number(((List<?>) range.get(2)).get(1)));
+            new Socket(
+                InetAddress.getLoopbackAddress(), number(((List<?>) range.get(2 + copy)).get(1)));
         socket.setSoTimeout(20_000);
         return new RedisTalk(socket);
       }
@@ -262,7 +291,8 @@ final class ColocateTest {
   private void create(int copies, String... directives) throws Exception {
     cluster = TestCluster.inProcess(folder);
     var settings =
-        new TreeMap<>(Map.of(ClusterMap.PEER_VERSION, "4", RulesSetting.NAME, "1,bull:*:"));
+        new TreeMap<>(
+            Map.of(ClusterMap.PEER_VERSION, "4", ClusterMap.PLACEMENT_RULES, "1,bull:*:"));
     ClusterMap first = new FirstMap(Maps.CLUSTER, cluster.mapNodes(3), settings).empty(3, copies);
     for (int node = 1; node <= 3; node++) {
       cluster.mapFile(node).write(first);

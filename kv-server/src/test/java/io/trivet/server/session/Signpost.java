@@ -22,6 +22,7 @@ import io.trivet.server.script.Scripts;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.StorageFacts;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -103,9 +104,10 @@ public final class Signpost {
     return null;
   }
 
-  /// Routing asks only whether a member can take writes.
+  /// Routing asks only for a member's placement rules, and whether it can take writes.
   private static StorageFacts healthyStorage() {
-    Map<String, Boolean> answers = Map.of("isLogWorking", true, "isMemoryFull", false);
+    Map<String, Object> answers =
+        Map.of("placementRules", PlacementRules.NONE, "isLogWorking", true, "isMemoryFull", false);
     return (StorageFacts)
         Proxy.newProxyInstance(
             StorageFacts.class.getClassLoader(),

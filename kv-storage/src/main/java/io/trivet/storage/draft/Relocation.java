@@ -1,5 +1,6 @@
 package io.trivet.storage.draft;
 
+import io.trivet.storage.effect.EffectType;
 import io.trivet.storage.effect.EffectWriter;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.frame.FrameWriter;
@@ -40,8 +41,16 @@ public final class Relocation {
     draft.save(deletions(leaving), holder, editor);
     draft.save(part(Map.of(), 0, effects -> effects.setRules(rules.toString())), holder, editor);
     for (Bytes copy : arriving) {
-      DraftCodec.decode(copy).forEach(part -> draft.save(part, holder, editor));
+      DraftCodec.decode(copy).forEach(part -> draft.save(withoutDeletion(part), holder, editor));
     }
+  }
+
+  /// The copy of an absent or expired key must not delete what a repeated change finds here.
+  private static DraftPart withoutDeletion(DraftPart copy) {
+    return EffectType.isDelete(copy.effects().array()[0])
+        ? new DraftPart(
+            Map.of(), Bytes.EMPTY, List.of(), copy.events(), copy.areEventsLost(), false)
+        : copy;
   }
 
   /// The number of a database serves as its label.

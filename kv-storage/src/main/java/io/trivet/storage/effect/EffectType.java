@@ -118,6 +118,11 @@ public enum EffectType {
     return first == SET_RULES.code;
   }
 
+  /// Whether a payload that begins with this byte first deletes a key.
+  public static boolean isDelete(byte first) {
+    return first == DELETE.code;
+  }
+
   static boolean isCode(int code) {
     return code >= 1 && code <= BY_CODE.length;
   }

@@ -98,6 +98,11 @@ public final class PlacementRules {
     return version == 0 ? NONE : new PlacementRules(version, fields.subList(1, fields.size()));
   }
 
+  /// [#parse], or [#NONE] without a text.
+  public static PlacementRules parseOrNone(@Nullable String text) {
+    return text == null ? NONE : parse(text);
+  }
+
   /// A pattern without a final `*`, which is implied.
   ///
   /// @throws IllegalArgumentException with a message for the user

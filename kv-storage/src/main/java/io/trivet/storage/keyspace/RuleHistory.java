@@ -20,6 +20,13 @@ public final class RuleHistory {
 
   private volatile PlacementRules current = PlacementRules.NONE;
 
+  private volatile Runnable listener = () -> {};
+
+  /// Sets what runs after each frame that changes the rules. It must not block.
+  public void whenChanged(Runnable action) {
+    listener = action;
+  }
+
   /// The rules for the next frame.
   PlacementRules current() {
     return current;
@@ -28,13 +35,18 @@ public final class RuleHistory {
   /// Starts again from the rules of a checkpoint, before its WAL is replayed.
   public synchronized void restore(PlacementRules rules) {
     changes.clear();
-    apply(0, rules);
+    changes.put(0L, rules);
+    current = rules;
   }
 
   /// The frame that ends at `sequence` has set the rules.
   public synchronized void apply(long sequence, PlacementRules rules) {
+    boolean isChange = rules.changes() > 0 && !rules.equals(current);
     changes.put(sequence, rules);
     current = rules;
+    if (isChange) {
+      listener.run();
+    }
   }
 
   /// The rules for the frame that starts at `sequence`.

@@ -63,7 +63,9 @@ public final class MisplacedKeys implements AutoCloseable {
   }
 
   private void note(int space, Bytes key, boolean exists) {
-    if (hasTooMany || current.slotOf(key) == target.slotOf(key)) {
+    int slot = current.slotOf(key);
+    // After a forced start, the checkpoint may have a key in its new slot already.
+    if (hasTooMany || slot == target.slotOf(key) || keyspace.droppedSlots().has(space, slot)) {
       return;
     }
     Name name = new Name(space, key);

@@ -3,7 +3,6 @@ package io.trivet.server.crossshard.branch;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.raft.PeerVersions;
 import io.trivet.server.crossshard.step.RuleOperation;
-import io.trivet.server.execute.DrainRule;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -49,8 +48,7 @@ final class RuleSteps {
   ///
   /// @param txn holds no slot
   /// @throws CommandError if the change cannot go on
-  Reply execute(
-      RuleOperation operation, OwnedTxn txn, Draft draft, Reservation holder, DrainRule draining) {
+  Reply execute(RuleOperation operation, OwnedTxn txn, Draft draft, Reservation holder) {
     if (!keyspace.allowsFormat4()) {
       throw new CommandError(
           ErrorText.NEEDS_PEER_VERSION, "CLUSTER COLOCATE", PeerVersions.WITH_LARGE_REQUESTS);
@@ -65,7 +63,7 @@ final class RuleSteps {
       case RuleOperation.ListKeys(PlacementRules rules) -> list(rules, txn);
       case RuleOperation.Relocate move -> {
         Relocation.write(draft, txn, holder, move.rules(), move.leaving(), move.arriving());
-        draining.addData();
+
         yield Reply.OK;
       }
     };

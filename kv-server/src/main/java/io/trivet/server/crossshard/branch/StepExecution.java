@@ -241,13 +241,22 @@ final class StepExecution implements BranchTask.Work {
           List.of(runBorrowing(txn, scratch, run, borrowed));
       case Operation.Chunked(ChunkOperation operation) ->
           List.of(chunks.execute(operation, txn, holder, commands));
-      case RuleOperation operation ->
-          List.of(Item.of(ruleSteps.execute(operation, txn, draft, holder, draining)));
+      case RuleOperation operation -> List.of(changeRules(txn, operation));
       case Operation.Adopt(Bytes changes) -> {
         adopt(txn, changes);
         yield List.of(Item.NONE);
       }
     };
+  }
+
+  private Item changeRules(OwnedTxn txn, RuleOperation operation) {
+    if (operation instanceof RuleOperation.Relocate move && !move.arriving().isEmpty()) {
+      if (commands.isMemoryFull()) {
+        throw new CommandError(ErrorText.OUT_OF_MEMORY);
+      }
+      draining.addData();
+    }
+    return Item.of(ruleSteps.execute(operation, txn, draft, holder));
   }
 
   private KeyInfo inspect(OwnedTxn txn, DatabaseKey key) {

@@ -35,6 +35,8 @@ public final class RunningShard {
   /// Coordinates changes of the placement rules, from any thread.
   @FunctionalInterface
   public interface RuleChanger {
+    /// Starts a change.
+    ///
     /// @param basis the change fails if a shard has newer rules than these
     /// @param done gets OK once the change is committed, or an error
     void change(PlacementRules basis, PlacementRules target, Consumer<Reply> done);

@@ -120,13 +120,13 @@ final class RuleTransaction {
     if (!execution.hold(bytesOf(results))) {
       return;
     }
-    Map<DatabaseKey, Bytes> copies = new LinkedHashMap<>();
+    Map<DatabaseKey, List<Bytes>> copies = new LinkedHashMap<>();
     List<DatabaseKey> duplicates = new ArrayList<>();
     results.forEach((shard, encoded) -> {
       StepResult result = StepResult.decode(encoded);
       int index = 0;
       for (DatabaseKey key : partOf(shard).leaving) {
-        copies.put(key, result.exported(index++));
+        copies.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(result.exported(index++));
       }
       for (DatabaseKey key : partOf(shard).possibleDuplicates) {
         if (result.keyInfo(index++).type() != null) {
@@ -135,7 +135,7 @@ final class RuleTransaction {
       }
     });
     duplicates.forEach(copies::remove);
-    copies.forEach((key, copy) -> ownerOf(key).arriving.add(copy));
+    copies.forEach((key, found) -> ownerOf(key).arriving.addAll(found));
     execution.runLast(
         steps(
             execution,

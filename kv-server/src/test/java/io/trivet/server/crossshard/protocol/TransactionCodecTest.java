@@ -97,7 +97,8 @@ final class TransactionCodecTest {
         new Finished(POSITION, List.of(ID, OTHER_ID)),
         new Await(3, 9, KEY, 0x0102030405060708L),
         new Changed(9, KEY, 0x0102030405060708L),
-        new Delayed(ID, 0x0102));
+        new Delayed(ID, 0x0102),
+        new Execute(ID, false, false, SLOTS, 0x0102030405060708L, List.of(), none, Ending.HOLD));
   }
 
   /// All messages and records of the golden file.

@@ -8,6 +8,8 @@ import io.trivet.server.crossshard.protocol.MalformedTransactionException;
 import io.trivet.server.crossshard.protocol.Step;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.storage.key.PlacementRules;
+import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
 import java.io.IOException;
@@ -90,6 +92,28 @@ final class StepCodecTest {
       Files.write(GOLDEN, lines);
     }
     assertThat(lines).isEqualTo(Files.readAllLines(GOLDEN));
+  }
+
+  @Test
+  void theRuleOperationsKeepTheirBytes() throws MalformedTransactionException {
+    PlacementRules rules = PlacementRules.parse("2");
+    Bytes a = Bytes.utf8("a");
+    List<Operation> operations =
+        List.of(
+            new RuleOperation.Search(rules, true),
+            new RuleOperation.ListKeys(rules),
+            new RuleOperation.Relocate(rules, List.of(new DatabaseKey(3, a)), List.of(a)));
+    Bytes encoded = StepCodec.encode(new StepCodec.Content(Caller.PLAIN, operations));
+
+    assertThat(HexFormat.of().formatHex(encoded.array()))
+        .isEqualTo(
+            "00000000000003"
+                + "0a000000013201"
+                + "0b0000000132"
+                + "0c0000000132"
+                + "00000001000000030000000161"
+                + "000000010000000161");
+    assertThat(StepCodec.decode(encoded).operations()).isEqualTo(operations);
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.ResponsePolicy;
 import io.trivet.server.command.ScanHandler;
@@ -10,19 +12,26 @@ import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import java.util.function.Consumer;
 
-/// Repeats a KEYS or DBSIZE if the placement rules have changed between the answers of its shards,
-/// which would miss a moved key or count it twice. Each repetition needs another change.
+/// Repeats a KEYS, DBSIZE or non-atomic flush if the placement rules have changed between the
+/// answers of its shards, which would miss a moved key or count it twice. Each repetition needs
+/// another change.
 ///
 /// Threads: the client's event loop.
-record KeyspaceRead(Asker asker, LaneLoop lanes, long rulesId, CommandSpec spec, Request request)
-    implements Asker {
+record KeyspaceBroadcast(
+    Asker asker, LaneLoop lanes, long rulesId, CommandSpec spec, Request request) implements Asker {
   /// An asker for a request to all shards. SCAN needs none, because its cursor names the rules.
   static Asker wrap(
       Asker asker, LaneLoop lanes, Route.Scatter route, CommandSpec spec, Request request) {
-    return spec.handler() instanceof ScanHandler
-            && spec.routing().response() != ResponsePolicy.CURSOR
-        ? new KeyspaceRead(asker, lanes, route.facts().rules().id(), spec, request.copy())
+    boolean readsAllKeys =
+        spec.handler() instanceof ScanHandler && spec.routing().response() != ResponsePolicy.CURSOR;
+    return (readsAllKeys || isFlush(spec))
+        ? new KeyspaceBroadcast(asker, lanes, route.facts().rules().id(), spec, request.copy())
         : asker;
+  }
+
+  /// Whether a request to all shards deletes their keys.
+  static boolean isFlush(CommandSpec spec) {
+    return spec.has(CommandFlag.WRITE) && spec.group() != CommandGroup.SCRIPTING;
   }
 
   @Override
