@@ -3,6 +3,7 @@ package io.trivet.cli.console;
 import io.trivet.cli.group.GroupMember;
 import io.trivet.cli.group.MemberView;
 import io.trivet.cli.log.QuotedText;
+import io.trivet.cli.node.FrequentPrefix;
 import io.trivet.cli.node.SideBySide;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
@@ -25,7 +26,8 @@ final class SlowCommands {
 
   private SlowCommands() {}
 
-  /// The entries, the newest first, and why some copies did not tell theirs.
+  /// The entries, the newest first, why some copies did not tell theirs, and placement rules that
+  /// would help.
   static Map<String, Object> ask(Picture picture) {
     List<Answer> answers =
         SideBySide.ask(
@@ -44,7 +46,15 @@ final class SlowCommands {
             .map(Entry::json)
             .toList(),
         "problems",
-        answers.stream().map(Answer::problem).filter(each -> !each.isEmpty()).distinct().toList());
+        answers.stream().map(Answer::problem).filter(each -> !each.isEmpty()).distinct().toList(),
+        "advice",
+        advice(picture.nodes()));
+  }
+
+  private static List<String> advice(List<Picture.Node> nodes) {
+    return FrequentPrefix.of(nodes.stream().map(node -> node.info().fields()).toList()).stream()
+        .map(each -> each.finding() + ". " + each.remedy(nodes.getFirst().address()))
+        .toList();
   }
 
   private static Answer ask(MemberView view, int shard) {

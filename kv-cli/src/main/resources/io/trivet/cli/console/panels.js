@@ -50,7 +50,8 @@ function coverage({types, keys, isSample, problems}) {
 export function drawSlow(slow, kind) {
   const where = (entry) => (kind === 'cluster' ? `${entry.node}, shard ${entry.shard}` : entry.node);
   const command = (entry) => el('code', entry.words.map(word).join(' '), entry.hasMore && ' …');
-  patch(byId('slow'), problems(slow.problems), slow.entries.length === 0
+  const advice = (slow.advice ?? []).map((text) => el('p.note', text));
+  patch(byId('slow'), problems(slow.problems), advice, slow.entries.length === 0
     ? slow.problems.length === 0 && el('p.quiet', 'No command has taken longer than slowlog-log-slower-than.')
     : table({Time: 'minor', Duration: 'number', Command: 'text', Node: 'minor', Client: 'minor'},
       slow.entries.map((entry) =>

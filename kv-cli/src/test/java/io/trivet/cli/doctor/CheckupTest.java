@@ -96,8 +96,12 @@ final class CheckupTest {
   @Test
   void adviceChangesNeitherExitCodeNorHealth() {
     info.put("cluster_transaction_prefix0", "prefix=job:*:,requests=5000");
+    info.put("cluster_transaction_prefix1", "prefix=*:cart:,requests=2000");
     assertThat(checkup().exitCode()).isZero();
-    assertThat(checkup().page()).contains("as in job:{*}:").endsWith("no problems, no warnings\n");
+    assertThat(checkup().page())
+        .containsPattern("kv cluster colocate \\S+ 'job:\\*:'")
+        .contains("as in *:{cart}:")
+        .endsWith("no problems, no warnings\n");
     assertThat(checkup().json().text())
         .containsIgnoringWhitespaces("\"healthy\":true", "\"severity\":\"advice\"");
 

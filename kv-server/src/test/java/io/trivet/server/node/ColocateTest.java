@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -118,6 +120,37 @@ final class ColocateTest {
       }
       assertThat(scanned).hasSize(2 * KEYS);
     }
+  }
+
+  @Test
+  void keysThatAreCreatedOrExpireDuringTheSearchAreMovedToo() throws Exception {
+    create(2);
+    AtomicBoolean isChanged = new AtomicBoolean();
+    int count;
+    try (RedisTalk writer = cluster.node(2).talk()) {
+      CompletableFuture<Integer> written =
+          CompletableFuture.supplyAsync(
+              () -> {
+                int next = 0;
+                for (; next < 20_000 && !isChanged.get(); next++) {
+                  assertThat(run(writer, "INCR app:%d; SET app:brief:%<d 1 PX 1".formatted(next)))
+                      .containsExactly("1", "OK");
+                }
+                return next;
+              },
+              Thread.ofPlatform()::start);
+      for (int i = 0; i < 3; i++) {
+        assertThat(run("CLUSTER COLOCATE ADD app:; CLUSTER COLOCATE REMOVE app:"))
+            .containsExactly("[app:, bull:*:]", "[bull:*:]");
+      }
+      run("CLUSTER COLOCATE ADD app:");
+      isChanged.set(true);
+      count = written.get();
+    }
+
+    assertThat(client.askAll(IntStream.range(0, count).mapToObj(i -> "EXISTS app:" + i).toList()))
+        .containsOnly("1");
+    RunningServer.await(() -> number(ask("DBSIZE")) == count);
   }
 
   private String scan(String cursor, Set<Object> keys) throws IOException {
