@@ -3,6 +3,7 @@ package io.trivet.storage.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Random;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /// What a value says it costs is what the JVM has to find for it, and it is little.
@@ -12,33 +13,47 @@ final class HeapBytesTest {
 
   @Test
   void expandedSetOfTenByteMembersTakesLessThanTwentyFiveBytesEach() {
-    checkCost(SetValue.create(), 25);
+    checkCost(SetValue::create, 25);
   }
 
   @Test
   void expandedHashOfTenByteFieldsAndValuesTakesLessThanFortyBytesEach() {
-    checkCost(HashValue.create(), 40);
+    checkCost(HashValue::create, 40);
   }
 
   @Test
   void expandedSortedSetOfTenByteMembersTakesLessThanSixtyBytesEach() {
-    checkCost(ZSetValue.create(), 60);
+    checkCost(ZSetValue::create, 60);
   }
 
   @Test
   void listOfTenByteElementsTakesLessThanFifteenBytesEach() {
-    checkCost(ListValue.create(), 15);
+    checkCost(ListValue::create, 15);
   }
 
-  private static void checkCost(CollectionValue value, int mostBytesEach) {
-    long before = usedBytes();
+  /// What earlier tests have left may be freed at any time, so a measurement counts only if the
+  /// heap returns to its baseline.
+  private static void checkCost(Supplier<CollectionValue> empty, int mostBytesEach) {
+    for (int attempt = 1; ; attempt++) {
+      long before = usedBytes();
+      double ratio = usedPerReportedByte(empty, before, mostBytesEach);
+      if (attempt == 3 || Math.abs(usedBytes() - before) < ELEMENTS) {
+        assertThat(ratio).isBetween(0.6, 1.2);
+        return;
+      }
+    }
+  }
+
+  private static double usedPerReportedByte(
+      Supplier<CollectionValue> empty, long before, int mostBytesEach) {
+    CollectionValue value = empty.get();
     for (int number = 0; number < ELEMENTS; number++) {
       add(value, number);
     }
     long used = usedBytes() - before;
     assertThat(value.size()).isEqualTo(ELEMENTS);
     assertThat(value.heapBytes() / (double) ELEMENTS).isLessThan(mostBytesEach);
-    assertThat(used / (double) value.heapBytes()).isBetween(0.6, 1.2);
+    return used / (double) value.heapBytes();
   }
 
   private static void add(CollectionValue value, int number) {
