@@ -8,6 +8,7 @@ import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.cluster.Tenure;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.time.SettableClock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ final class TargetTest {
   void shardIsLoadingUntilItsConversionIsFinished() {
     NodeId self = new NodeId("n1");
     ClusterTable converted = new ClusterTable(self, new SettableClock());
-    Target shard = new Target.Primary(1, null);
+    Target shard = new Target.Primary(1, null, PlacementRules.ANY_ID);
     converted.adopt(Maps.of(3, 1));
     assertThat(shard.absence(converted.facts())).startsWith("CLUSTERDOWN");
 
@@ -45,7 +46,7 @@ final class TargetTest {
   @Test
   void commandsGoToWhoeverServesTheirShard() {
     table.adopt(Maps.of(3, 3));
-    Target shard = new Target.Primary(1, null);
+    Target shard = new Target.Primary(1, null, PlacementRules.ANY_ID);
     assertThat(shard.find(table.facts())).isNull();
     hear("n2", new Tenure(1, 2));
     Target.Place place = shard.find(table.facts());

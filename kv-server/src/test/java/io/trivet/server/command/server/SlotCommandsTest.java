@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.ShardPort;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.util.stream.IntStream;
@@ -79,7 +80,7 @@ final class SlotCommandsTest {
   void aScanGoesOnInTheNextShardUnlessItIsOfOneSlot() {
     ask("SET b 1");
     ask("RPUSH bar 1");
-    String next = ClusterCursor.encode(ClusterCursor.startOf(5461));
+    String next = ClusterCursor.encode(ClusterCursor.startOf(5461), PlacementRules.NONE);
     assertThat(ask("CLUSTERSCAN 0-{b}-0")).isEqualTo(next + " b bar");
     assertThat(ask("CLUSTERSCAN 0-{b}-0 TYPE list")).isEqualTo(next + " bar");
     assertThat(ask("CLUSTERSCAN 0-{b}-0 MATCH ?")).isEqualTo(next + " b");
@@ -92,7 +93,7 @@ final class SlotCommandsTest {
     assertThat(IntStream.range(0, Slot.COUNT))
         .allMatch(slot -> {
           long cursor = ClusterCursor.startOf(slot) | 0xFFFF_FFFFL;
-          Bytes text = Bytes.utf8(ClusterCursor.encode(cursor));
+          Bytes text = Bytes.utf8(ClusterCursor.encode(cursor, PlacementRules.NONE));
           return Slot.of(text.array()) == slot && ClusterCursor.decode(text) == cursor;
         });
   }
