@@ -5,6 +5,7 @@ import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.JsonObject;
 import io.trivet.cli.node.JsonOption;
 import io.trivet.cli.node.LoginOptions;
+import io.trivet.cli.node.TimeoutOption;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.raft.map.MapNode;
 import java.io.IOException;
@@ -35,7 +36,8 @@ final class ClusterColocate implements Callable<Integer> {
   private static final int ATTEMPTS = 10;
   private static final long RETRY_MS = 500;
 
-  @Mixin private ClusterOptions options = new ClusterOptions(new LoginOptions());
+  @Mixin private TimeoutOption timeout = new TimeoutOption();
+  @Mixin private ClusterOptions options = new ClusterOptions(new LoginOptions(timeout));
   @Mixin private JsonOption json = new JsonOption();
 
   @Parameters(
