@@ -8,6 +8,7 @@ CLIENTS = HERE.parent / "clients"
 # The program and its arguments after the ports and the number of jobs.
 LOADS = {
     "BullMQ": ["node", "jobs.js", "bull"],
+    "BullMQ without a placement rule": ["node", "jobs.js", "jobs"],
     "BullMQ with a hash tag": ["node", "jobs.js", "{bull}"],
     "Sidekiq": ["ruby", "jobs.rb"],
 }
