@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Keeps all keys with a prefix in one shard, which makes requests on several of them faster."
           + " Without a pattern, lists the rules.",
-      "It moves up to 50,000 existing keys. All shards pause meanwhile, and cluster clients"
+      "It moves up to 20,000 existing keys. All shards pause meanwhile, and cluster clients"
           + " reconnect."
     })
 final class ClusterColocate implements Callable<Integer> {

@@ -1,6 +1,7 @@
 package io.trivet.server.member;
 
 import io.trivet.server.config.ClusterOptions;
+import io.trivet.server.crossshard.host.LoopScheduler;
 import io.trivet.server.crossshard.host.RunningShard;
 import io.trivet.server.crossshard.protocol.KeyPrefixes;
 import io.trivet.server.crossshard.protocol.RequestMemory;
@@ -62,7 +63,14 @@ final class ShardRules implements RunningShard.RuleChanger {
   }
 
   private void start(RuleChange.Request request, Consumer<Reply> done) {
-    shard.execute(transactions -> new RuleChange(request, transactions, memory, done).start());
+    shard.execute(transactions ->
+        new RuleChange(
+                request,
+                transactions,
+                new LoopScheduler(shard.loop(), server.clock()),
+                memory,
+                done)
+            .start());
   }
 
   /// Looks for a change to start, now and until the epoch ends.

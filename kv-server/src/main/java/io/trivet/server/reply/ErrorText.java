@@ -177,6 +177,9 @@ public enum ErrorText {
   RULES_TOO_MANY_KEYS(
       "ERR The change would move more than %s keys, or too many long ones; nothing was changed. Delete some, or use a narrower pattern"),
   RULES_IN_DOUBT("INDOUBT The placement rules may or may not have changed. Repeat the command"),
+  RULES_TOO_SLOW(
+      "ERR Reading the keys to move took over %s s, during which all shards wait; nothing was"
+          + " changed. Try again under less load, or delete some keys"),
   RULES_TOO_LARGE(
       "ERR The keys to move exceed the size limit of a transaction across shards; nothing was changed. Delete some, or use a narrower pattern"),
   CROSS_SHARD_TOO_LARGE(

@@ -132,7 +132,7 @@ final class ColocateTest {
           CompletableFuture.supplyAsync(
               () -> {
                 int next = 0;
-                for (; next < 20_000 && !isChanged.get(); next++) {
+                for (; next < 5_000 && !isChanged.get(); next++) {
                   assertThat(run(writer, "INCR app:%d; SET app:brief:%<d 1 PX 1".formatted(next)))
                       .containsExactly("1", "OK");
                 }
@@ -235,19 +235,20 @@ final class ColocateTest {
     create(2);
     assertThat(ask("CLUSTER COLOCATE ADD good: *bad")).contains("starts with fixed text");
     assertThat(ask("CLUSTER COLOCATE ADD")).contains("syntax error");
-    for (int batch = 0; batch < 51; batch++) {
+    for (int batch = 0; batch < 21; batch++) {
       client.askAll(
           IntStream.range(1000 * batch, 1000 * batch + 1000)
               .mapToObj(i -> "SET app:" + i + " 1")
               .toList());
     }
 
-    assertThat(ask("CLUSTER COLOCATE ADD app:")).contains("more than 50000 keys");
+    assertThat(ask("CLUSTER COLOCATE ADD app:")).contains("more than 20000 keys");
 
-    assertThat(run("CLUSTER COLOCATE LIST; DBSIZE")).containsExactly("[bull:*:]", "51000");
-    run("CLUSTER COLOCATE ADD app:1");
+    assertThat(run("CLUSTER COLOCATE LIST; DBSIZE")).containsExactly("[bull:*:]", "21000");
+    restartAll(); // the keys are on disk now
+    assertThat(ask("CLUSTER COLOCATE ADD app:1")).isEqualTo("[app:1, bull:*:]");
     assertThat(keysInSlotOf("app:1")).isBetween(11_111, 11_130);
-    assertThat(ask("DBSIZE")).isEqualTo("51000");
+    assertThat(ask("DBSIZE")).isEqualTo("21000");
   }
 
   @Test

@@ -2,12 +2,16 @@ package io.trivet.storage.txn;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.storage.key.PlacementRules;
+import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: any; [#scanSome] on one that may read the disk. One per keyspace at a time.
 public final class MisplacedKeys implements AutoCloseable {
   private static final int KEYS_PER_STEP = 10_000;
+  private static final int KEYS_PER_LOAD = 256;
   private static final long MAX_NAME_BYTES = 4 << 20;
 
   private record Name(int space, Bytes key) {}
@@ -46,6 +51,13 @@ public final class MisplacedKeys implements AutoCloseable {
 
   @GuardedBy("this")
   private long cursor;
+
+  /// Null until the scan is done.
+  @GuardedBy("this")
+  private @Nullable Iterator<DatabaseKey> unloaded;
+
+  @GuardedBy("this")
+  private boolean hasMissed;
 
   /// Begins to observe the writes.
   public MisplacedKeys(Keyspace keyspace, PlacementRules target, int maxKeys) {
@@ -114,6 +126,45 @@ public final class MisplacedKeys implements AutoCloseable {
     }
   }
 
+  /// After the scan, brings the next keys into memory, so that the shard need not be reserved while
+  /// they are read. Each key is asked for once.
+  ///
+  /// @return whether all have been asked for
+  /// @throws ColdMissException with the keys to load before the call is repeated
+  public synchronized boolean loadSome() {
+    if (unloaded == null) {
+      unloaded = keys().iterator();
+    }
+    List<ColdKey> missing = new ArrayList<>();
+    try (OwnedTxn txn = OwnedTxn.unlogged(keyspace)) {
+      while (!hasMissed && missing.size() < KEYS_PER_LOAD && unloaded.hasNext()) {
+        missing.addAll(missingOf(unloaded.next(), txn));
+      }
+    }
+    hasMissed = !missing.isEmpty();
+    if (hasMissed) {
+      throw new ColdMissException(missing);
+    }
+    return !unloaded.hasNext();
+  }
+
+  private List<ColdKey> missingOf(DatabaseKey key, OwnedTxn txn) {
+    txn.begin(key.database(), 0);
+    txn.inspect();
+    txn.lock(current.slotOf(key.key()));
+    try {
+      if (keyspace.rules().equals(current)) {
+        txn.requireResident(key.key());
+      }
+      return List.of();
+    } catch (ColdMissException miss) {
+      return miss.keys();
+    } finally {
+      txn.commit();
+      txn.unlock();
+    }
+  }
+
   /// Whether the scan is complete, or has found [too many][#hasTooMany].
   public boolean isDone() {
     return isScanned || hasTooMany;
@@ -124,7 +175,7 @@ public final class MisplacedKeys implements AutoCloseable {
     return hasTooMany;
   }
 
-  /// All misplaced keys, and perhaps some deleted ones. Call it when it is done, and while the
+  /// All misplaced keys, and perhaps some deleted ones. That holds when it is done, and while the
   /// whole shard is reserved.
   public List<DatabaseKey> keys() {
     return names.stream()

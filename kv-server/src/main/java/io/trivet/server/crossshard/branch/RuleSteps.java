@@ -58,7 +58,7 @@ final class RuleSteps {
         MisplacedKeys running = searchFor(rules, isFirst);
         running.scanSome();
         requireWithinLimit(running);
-        yield Reply.integer(running.isDone() ? 1 : 0);
+        yield Reply.integer(running.isDone() && running.loadSome() ? 1 : 0);
       }
       case RuleOperation.ListKeys(PlacementRules rules) -> list(rules, txn);
       case RuleOperation.Relocate move -> {

@@ -8,7 +8,7 @@ import java.util.List;
 /// The operations that change the placement rules (ADR 0131), from peer version 4 on.
 public sealed interface RuleOperation extends Operation {
   /// The most keys that one change moves. All shards wait meanwhile.
-  int MAX_KEYS = 50_000;
+  int MAX_KEYS = 20_000;
 
   /// The new rules.
   PlacementRules rules();

@@ -1,5 +1,6 @@
 package io.trivet.server.crossshard.strategy;
 
+import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.server.crossshard.protocol.Claim;
 import io.trivet.server.crossshard.protocol.CrossShardRequest;
 import io.trivet.server.crossshard.protocol.Execution;
@@ -13,7 +14,9 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.key.PlacementRules;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Gives all shards new placement rules, and moves the keys whose slot they change (ADR 0131).
 ///
@@ -22,12 +25,18 @@ import java.util.function.Consumer;
 ///
 /// Threads: the shard's.
 public final class RuleChange implements CrossShardRequest {
+  /// All shards wait while the keys are read, so a slower change is cancelled.
+  private static final long MAX_EXPORT_SECONDS = 3;
+
   private final Request request;
+  private final AgentScheduler scheduler;
   private final ShardTransactions transactions;
   private final RequestMemory memory;
   private final Consumer<Reply> done;
   private RequestMemory.Lease results;
   private boolean isSearched;
+  private boolean isTooSlow;
+  private @Nullable RuleTransaction attempt;
   private Reply reply = Reply.OK;
 
   /// What to change.
@@ -38,9 +47,14 @@ public final class RuleChange implements CrossShardRequest {
 
   /// @param done gets OK once the change is committed, or an error
   public RuleChange(
-      Request request, ShardTransactions transactions, RequestMemory memory, Consumer<Reply> done) {
+      Request request,
+      ShardTransactions transactions,
+      AgentScheduler scheduler,
+      RequestMemory memory,
+      Consumer<Reply> done) {
     this.request = request;
     this.transactions = transactions;
+    this.scheduler = scheduler;
     this.memory = memory;
     this.done = done;
     this.results = memory.lease();
@@ -80,10 +94,26 @@ public final class RuleChange implements CrossShardRequest {
   @Override
   public void execute(Execution execution) {
     if (isSearched) {
-      new RuleTransaction(execution, request, error -> reply = error).start();
+      RuleTransaction started = new RuleTransaction(execution, request, error -> reply = error);
+      attempt = started;
+      started.start(() -> limitExport(started));
     } else {
       search(execution, true);
     }
+  }
+
+  /// A repeated change has no limit, because its shard is unreachable without it.
+  private void limitExport(RuleTransaction started) {
+    scheduler.after(
+        TimeUnit.SECONDS.toNanos(MAX_EXPORT_SECONDS),
+        () -> {
+          if (started.equals(attempt)
+              && started.isExporting()
+              && !request.basis().equals(request.target())) {
+            isTooSlow = true;
+            transactions.cancel(this);
+          }
+        });
   }
 
   /// Shards that are done are asked too, which keeps their search from timing out.
@@ -103,6 +133,7 @@ public final class RuleChange implements CrossShardRequest {
 
   @Override
   public void abandoned() {
+    attempt = null;
     reply = Reply.OK;
   }
 
@@ -113,6 +144,8 @@ public final class RuleChange implements CrossShardRequest {
       isSearched = true;
       results = memory.lease();
       start();
+    } else if (isTooSlow) {
+      done.accept(Reply.error(ErrorText.RULES_TOO_SLOW, MAX_EXPORT_SECONDS));
     } else if (outcome instanceof Outcome.TooLarge) {
       done.accept(Reply.error(ErrorText.RULES_TOO_LARGE));
     } else {

@@ -42,6 +42,7 @@ final class RuleTransaction {
   private final PlacementRules target;
   private final Consumer<Reply> refused;
   private final Map<Integer, ShardPart> parts = new TreeMap<>();
+  private boolean isExporting;
 
   /// @param rules that the shard has now
   /// @param possibleDuplicates arriving keys that the shard may have already
@@ -73,8 +74,19 @@ final class RuleTransaction {
     return steps;
   }
 
-  void start() {
-    execution.run(steps(execution, _ -> List.of(new RuleOperation.ListKeys(target))), this::listed);
+  /// Whether it waits for the copies of the keys.
+  boolean isExporting() {
+    return isExporting;
+  }
+
+  /// @param reserved runs when it holds all shards
+  void start(Runnable reserved) {
+    execution.run(
+        steps(execution, _ -> List.of(new RuleOperation.ListKeys(target))),
+        results -> {
+          reserved.run();
+          listed(results);
+        });
   }
 
   private void listed(Map<Integer, Bytes> results) {
@@ -89,6 +101,7 @@ final class RuleTransaction {
       keys.stream()
           .filter(key -> ownerOf(key).rules.slotOf(key.key()) == target.slotOf(key.key()))
           .forEach(key -> ownerOf(key).possibleDuplicates.add(key));
+      isExporting = true;
       execution.run(steps(execution, shard -> reads(partOf(shard))), this::exported);
     }
   }
@@ -117,6 +130,7 @@ final class RuleTransaction {
   }
 
   private void exported(Map<Integer, Bytes> results) {
+    isExporting = false;
     if (!execution.hold(bytesOf(results))) {
       return;
     }
