@@ -51,6 +51,11 @@ public final class CommandSpec {
   private final boolean readsKeys;
   private final Routing routing;
   private final Set<CommandFlag> flags;
+
+  /// The flags by ordinal. Each request tests about ten, and a [Set] checks the type each time.
+  private final long flagBits;
+
+  private final boolean isSingleKey;
   private final Set<AclCategory> categories;
 
   private CommandSpec(
@@ -60,26 +65,33 @@ public final class CommandSpec {
       @Nullable CommandTable table,
       int id) {
     this.declaration = declaration;
-    this.nameWords = declaration.name.indexOf('|') < 0 ? 1 : 2;
+    this.nameWords = declaration.name().indexOf('|') < 0 ? 1 : 2;
     this.handler = handler;
     this.inPlace = inPlace;
     this.table = table;
     this.id = id;
-    this.scope = new Scope(declaration.arguments);
+    this.scope = new Scope(declaration.arguments());
     int least =
-        Arity.of(scope.sequence(), nameWords, isContainer(), !declaration.subcommands.isEmpty());
-    this.arity = declaration.hasFreeWords ? -Math.abs(least) : least;
+        Arity.of(scope.sequence(), nameWords, isContainer(), !declaration.subcommands().isEmpty());
+    this.arity = declaration.hasFreeWords() ? -Math.abs(least) : least;
     this.keys = DeclaredKeys.of(scope, nameWords);
-    this.flags = declaration.derivedFlags(keys.areMovable() || declaration.unnamedKeys != null);
+    this.flags = declaration.derivedFlags(keys.areMovable() || declaration.unnamedKeys() != null);
+    this.flagBits = flags.stream().mapToLong(flag -> 1L << flag.ordinal()).sum();
     this.categories = declaration.derivedCategories(isContainer());
     this.routing =
-        Objects.requireNonNullElse(declaration.routing, Routing.derived(handler, hasKeys()))
-            .with(declaration.strategy);
+        Objects.requireNonNullElse(declaration.routing(), Routing.derived(handler, hasKeys()))
+            .with(declaration.strategy());
     this.readsKeys =
         hasKeys()
             && !(handler instanceof ScriptHandler)
             && (flags.contains(CommandFlag.READONLY)
                 || keySpecs().stream().anyMatch(spec -> spec.flags().contains(KeyFlag.RO)));
+    this.isSingleKey =
+        routing.equals(Routing.of(RequestPolicy.KEYS))
+            && handler instanceof KeyspaceHandler
+            && !keys.areMovable()
+            && keys.range().first() == 1
+            && keys.range().last() == 1;
   }
 
   /// Begins the declaration of a command, or of a subcommand as `CONTAINER|NAME`.
@@ -89,7 +101,7 @@ public final class CommandSpec {
 
   /// The full name in lower case: `get`, `client|kill`. Errors and COMMAND INFO show it.
   public String name() {
-    return declaration.name;
+    return declaration.name();
   }
 
   /// The first word of the name: for a subcommand, that of its container.
@@ -104,37 +116,37 @@ public final class CommandSpec {
 
   /// The version of Redis that brought it.
   public String since() {
-    return declaration.since;
+    return declaration.since();
   }
 
   /// The chapter it stands in.
   public CommandGroup group() {
-    return declaration.group;
+    return declaration.group();
   }
 
   /// One sentence.
   public String summary() {
-    return declaration.summary;
+    return declaration.summary();
   }
 
   /// Time as a function of sizes.
   public String complexity() {
-    return declaration.complexity;
+    return declaration.complexity();
   }
 
   /// Since when it should not be used any more and what to use instead, or null.
   public @Nullable Deprecation deprecation() {
-    return declaration.deprecation;
+    return declaration.deprecation();
   }
 
   /// Changes to it: version and sentence.
   public List<Change> history() {
-    return declaration.history;
+    return declaration.history();
   }
 
   /// What clients and proxies may want to know, as COMMAND INFO's tips.
   public List<String> hints() {
-    return declaration.hints;
+    return declaration.hints();
   }
 
   /// The syntax behind the name.
@@ -144,7 +156,7 @@ public final class CommandSpec {
 
   /// The subcommands of a container, in the order of the documentation.
   public List<CommandSpec> subcommands() {
-    return declaration.subcommands;
+    return declaration.subcommands();
   }
 
   /// Whether it is only the first word of its subcommands.
@@ -169,7 +181,7 @@ public final class CommandSpec {
 
   /// Whether it has a flag.
   public boolean has(CommandFlag flag) {
-    return flags.contains(flag);
+    return (flagBits & (1L << flag.ordinal())) != 0;
   }
 
   /// Whether it writes, or runs a script that may.
@@ -226,13 +238,13 @@ public final class CommandSpec {
   /// Where a request names a database with the argument declared for it, or -1: that of its last
   /// key, or if it [#selectsDatabase] that of the commands behind it.
   public int databaseWord(Request request) {
-    return declaration.database == null ? -1 : position(declaration.database, request);
+    return declaration.database() == null ? -1 : position(declaration.database(), request);
   }
 
   /// The words with which a request names the two databases that it exchanges; empty if it does not
   /// do that.
   public List<Bytes> exchangedDatabases(Request request) {
-    List<Int64Arg> exchanged = declaration.exchanged;
+    List<Int64Arg> exchanged = declaration.exchanged();
     return exchanged.isEmpty()
         ? List.of()
         : exchanged.stream().map(each -> request.word(position(each, request))).toList();
@@ -249,16 +261,16 @@ public final class CommandSpec {
 
   /// Whether the session works in the database that it names.
   public boolean selectsDatabase() {
-    return declaration.database != null && !hasKeys();
+    return declaration.database() != null && !hasKeys();
   }
 
   /// Why a cluster refuses a request that a single server would execute; null if it does not.
   public @Nullable CommandError refusalInCluster(Request request) {
-    if (declaration.clusterLimit == null) {
+    if (declaration.clusterLimit() == null) {
       return null;
     }
     try {
-      return declaration.clusterLimit.refusal(parse(request));
+      return declaration.clusterLimit().refusal(parse(request));
     } catch (CommandError malformed) {
       return null;
     }
@@ -266,11 +278,11 @@ public final class CommandSpec {
 
   /// What a user is told who may not read all keys; null if the request names all that it reads.
   public @Nullable CommandError refusalWithoutAllKeys(Request request) {
-    if (declaration.unnamedKeys == null) {
+    if (declaration.unnamedKeys() == null) {
       return null;
     }
     try {
-      return declaration.unnamedKeys.apply(parse(request));
+      return declaration.unnamedKeys().apply(parse(request));
     } catch (CommandError malformed) {
       return null;
     }
@@ -278,9 +290,9 @@ public final class CommandSpec {
 
   /// What a request does with a key, given the bits of [KeyFlag] that are declared for it.
   public int keyFlagBits(Request request, int declared) {
-    return declaration.variableFlags == null || (declared & KeyFlag.VARIABLE_FLAGS.bit()) == 0
+    return declaration.variableFlags() == null || (declared & KeyFlag.VARIABLE_FLAGS.bit()) == 0
         ? declared
-        : declaration.variableFlags.applyAsInt(request);
+        : declaration.variableFlags().applyAsInt(request);
   }
 
   /// Whether it has keys that it only reads. Those of a script are read by the commands it calls.
@@ -302,6 +314,11 @@ public final class CommandSpec {
     return routing;
   }
 
+  /// Whether its first argument is its only key, and that key alone decides its route.
+  public boolean isSingleKey() {
+    return isSingleKey;
+  }
+
   /// Whether each shard may execute a request for its own keys.
   public boolean isDivisible(Request request) {
     Argument condition = routing.condition();
@@ -316,14 +333,14 @@ public final class CommandSpec {
 
   /// The beginning of a word as others may see it, so many bytes at most.
   public Bytes shown(Request request, int word, int mostBytes) {
-    return declaration.secrets.include(request, word)
+    return declaration.secrets().include(request, word)
         ? REDACTED
         : request.beginning(word, mostBytes);
   }
 
   /// The option that allows a protected command; null if none does.
   public @Nullable Option<Permission> permission() {
-    return declaration.permission;
+    return declaration.permission();
   }
 
   /// What runs.
@@ -365,28 +382,28 @@ public final class CommandSpec {
 
   /// What is said to a request with words behind the last argument, the first of which is `word`.
   CommandError surplusError(Request request, int word) {
-    if (declaration.surplusError == ErrorText.UNKNOWN_SUBCOMMAND_OR_ARITY) {
+    if (declaration.surplusError() == ErrorText.UNKNOWN_SUBCOMMAND_OR_ARITY) {
       String container = firstWord().toUpperCase(Locale.ROOT);
-      return new CommandError(declaration.surplusError, request.word(1), container);
+      return new CommandError(declaration.surplusError(), request.word(1), container);
     }
-    return declaration.namesSurplusWord
-        ? new CommandError(declaration.surplusError, request.word(word))
-        : new CommandError(declaration.surplusError, name());
+    return declaration.namesSurplusWord()
+        ? new CommandError(declaration.surplusError(), request.word(word))
+        : new CommandError(declaration.surplusError(), name());
   }
 
   /// Whether an option that is given twice is an error.
   boolean takesOptionsOnce() {
-    return declaration.takesOptionsOnce;
+    return declaration.takesOptionsOnce();
   }
 
   /// What is said to a call in which the parser has found this error.
   CommandError mistake(Call call, CommandError found) {
-    return declaration.mistake == null ? found : declaration.mistake.apply(call.words());
+    return declaration.mistake() == null ? found : declaration.mistake().apply(call.words());
   }
 
   /// Whether the handler reads the words itself, whatever they are.
   boolean hasFreeWords() {
-    return declaration.hasFreeWords;
+    return declaration.hasFreeWords();
   }
 
   @Override
@@ -399,82 +416,6 @@ public final class CommandSpec {
 
   /// Since which version a command should not be used, and what takes its place.
   public record Deprecation(String since, String replacedBy) {}
-
-  /// What was declared.
-  record Declaration(
-      String name,
-      String since,
-      CommandGroup group,
-      String summary,
-      String complexity,
-      Set<CommandFlag> flags,
-      Set<AclCategory> addedCategories,
-      boolean isInGroupCategory,
-      List<Argument> arguments,
-      List<CommandSpec> subcommands,
-      List<String> hints,
-      List<Change> history,
-      @Nullable Deprecation deprecation,
-      ErrorText surplusError,
-      boolean namesSurplusWord,
-      boolean takesOptionsOnce,
-      boolean hasFreeWords,
-      @Nullable Function<CallWords, CommandError> mistake,
-      @Nullable Int64Arg database,
-      List<Int64Arg> exchanged,
-      @Nullable ClusterLimit clusterLimit,
-      @Nullable Routing routing,
-      @Nullable ShardStrategy strategy,
-      Secrets secrets,
-      @Nullable ToIntFunction<Request> variableFlags,
-      @Nullable Function<Call, @Nullable CommandError> unnamedKeys,
-      @Nullable Option<Permission> permission) {
-
-    Declaration withSubcommands(List<CommandSpec> others) {
-      return new Declaration(
-          name,
-          since,
-          group,
-          summary,
-          complexity,
-          flags,
-          addedCategories,
-          isInGroupCategory,
-          arguments,
-          others,
-          hints,
-          history,
-          deprecation,
-          surplusError,
-          namesSurplusWord,
-          takesOptionsOnce,
-          hasFreeWords,
-          mistake,
-          database,
-          exchanged,
-          clusterLimit,
-          routing,
-          strategy,
-          secrets,
-          variableFlags,
-          unnamedKeys,
-          permission);
-    }
-
-    Set<CommandFlag> derivedFlags(boolean areKeysMovable) {
-      EnumSet<CommandFlag> all = EnumSet.noneOf(CommandFlag.class);
-      all.addAll(flags);
-      if (areKeysMovable) {
-        all.add(CommandFlag.MOVABLE_KEYS);
-      }
-      return all;
-    }
-
-    Set<AclCategory> derivedCategories(boolean isContainer) {
-      AclCategory ofGroup = isInGroupCategory && !isContainer ? group.category() : null;
-      return AclCategories.of(flags, ofGroup, addedCategories);
-    }
-  }
 
   /// Collects a declaration; each kind of handler has a method that ends it.
   @SuppressWarnings("overloads") // one name for all handlers; method references tell them apart

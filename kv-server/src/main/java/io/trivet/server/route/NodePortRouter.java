@@ -10,6 +10,7 @@ import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
+import io.trivet.server.view.ShardFacts;
 import java.util.Objects;
 
 /// Routes the requests of one client of the node port: [Placement] says where, and [PipelineOrder]
@@ -43,7 +44,24 @@ final class NodePortRouter {
     written.add(shard);
   }
 
+  /// Most requests have one key, and need none of the checks for several shards.
   Route route(CommandSpec spec, Request request) {
+    if (!spec.isSingleKey() || session.inTransaction()) {
+      return routeAny(spec, request);
+    }
+    ClusterFacts facts = cluster.facts();
+    ShardFacts shard = facts.ofSlot(KeySlot.of(request, 1, facts.rules()));
+    if (shard == null) {
+      return routeAny(spec, request);
+    }
+    Route route = order.admit(Placement.atPrimary(shard, facts, origin), spec, facts);
+    if (spec.mayWrite() && (route instanceof Route.Local || route instanceof Route.Forward)) {
+      written.add(shard.number());
+    }
+    return route;
+  }
+
+  private Route routeAny(CommandSpec spec, Request request) {
     Transaction transaction = session.transaction();
     boolean isExec = spec.handler() == FlowHandler.EXEC;
     if (isExec ? !transaction.isOpen() || transaction.isBroken() : transaction.isOpen()) {

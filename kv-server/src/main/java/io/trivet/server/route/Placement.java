@@ -90,12 +90,17 @@ final class Placement {
         slot == KeySlot.NONE
             ? origin.defaultShard(facts)
             : Objects.requireNonNull(facts.ofSlot(slot));
-    LocalMember primary = origin.primary(shard);
-    if (primary != null) {
-      return Route.Local.of(primary);
-    }
-    return spec.routing().request() == RequestPolicy.BLOCKING
+    Route route = atPrimary(shard, facts, origin);
+    return route instanceof Route.Forward && spec.routing().request() == RequestPolicy.BLOCKING
         ? ifWellFormed(spec, request, new Route.Forward(Route.Forward.Kind.BLOCKING, facts, shard))
+        : route;
+  }
+
+  /// The route of a command for one shard that does not block.
+  static Route atPrimary(ShardFacts shard, ClusterFacts facts, Origin origin) {
+    LocalMember primary = origin.primary(shard);
+    return primary != null
+        ? Route.Local.of(primary)
         : new Route.Forward(Route.Forward.Kind.COMMAND, facts, shard);
   }
 

@@ -45,7 +45,7 @@ public record ShardFacts(
 
   /// Its slots. Allocates nothing for a shard with one range.
   public SlotRange range() {
-    return shard.slots().size() == 1 ? shard.slots().getFirst() : shard.range();
+    return shard.slots().size() == 1 ? shard.slots().get(0) : shard.range();
   }
 
   /// Whether a client that goes to the primary itself is served there.
