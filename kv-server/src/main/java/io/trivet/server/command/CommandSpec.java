@@ -16,8 +16,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The declaration of a command, and what follows from it.
@@ -216,6 +218,17 @@ public final class CommandSpec {
   /// @return false if the request does not follow the syntax; `found` is of no use then
   public boolean keys(Request request, KeyPositions found) {
     return keys.find(this, request, found);
+  }
+
+  /// Copies of the keys whose [flags][KeyPositions#flagBits] pass a test; none of a malformed
+  /// request.
+  public List<Bytes> keys(Request request, IntPredicate flagBits) {
+    KeyPositions positions = new KeyPositions();
+    int count = hasKeys() && keys(request, positions) ? positions.count() : 0;
+    return IntStream.range(0, count)
+        .filter(i -> flagBits.test(positions.flagBits(i)))
+        .mapToObj(i -> request.word(positions.word(i)))
+        .toList();
   }
 
   /// Finds the keys of a parsed call.

@@ -268,7 +268,7 @@ final class RemoteHome {
       List<Transaction.Queued> commands, Predicate<CommandSpec> isWanted) {
     return commands.stream()
         .filter(each -> isWanted.test(each.spec()))
-        .flatMap(each -> each.keys(_ -> true).stream())
+        .flatMap(each -> each.spec().keys(each.request(), _ -> true).stream())
         .toList();
   }
 }

@@ -1,7 +1,6 @@
 package io.trivet.server.session;
 
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.KeyPositions;
 import io.trivet.server.crossshard.protocol.Watch;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.reservation.DatabaseKey;
@@ -11,9 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// What MULTI has queued and WATCH has noted in one session.
@@ -34,17 +31,7 @@ public final class Transaction {
   private static final int KEPT_ELEMENTS = 256;
 
   /// A command that waits for EXEC; its words are its own.
-  public record Queued(CommandSpec spec, Request request) {
-    /// The keys whose [flags][KeyPositions#flagBits] pass a test.
-    public List<Bytes> keys(IntPredicate flagBits) {
-      KeyPositions positions = new KeyPositions();
-      int count = spec.hasKeys() && spec.keys(request, positions) ? positions.count() : 0;
-      return IntStream.range(0, count)
-          .filter(i -> flagBits.test(positions.flagBits(i)))
-          .mapToObj(i -> request.word(positions.word(i)))
-          .toList();
-    }
-  }
+  public record Queued(CommandSpec spec, Request request) {}
 
   /// A key as it was at WATCH.
   ///

@@ -101,6 +101,7 @@ final class ClusterRequestsTest {
 
   private static SimMachines runFaults(long seed) {
     SimulatedCluster cluster = SimulatedCluster.upgraded(seed, SimPlant.NONE, 3);
+    SimBursts bursts = new SimBursts(cluster);
     return SimSeeds.run(
         ClusterRequestsTest.class,
         seed,
@@ -110,9 +111,11 @@ final class ClusterRequestsTest {
                 cluster.machines.areClientsHeld = true;
                 cluster.awaitRedundancy();
                 cluster.machines.areClientsHeld = false;
+                bursts.run();
               },
               () -> {},
               () -> {});
+          assertThat(bursts.isIdle()).as("every request of a burst has ended").isTrue();
           return cluster.machines;
         });
   }

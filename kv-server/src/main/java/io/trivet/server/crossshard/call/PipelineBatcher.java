@@ -4,10 +4,9 @@ import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.command.FlowHandler;
-import io.trivet.server.command.KeyFlag;
 import io.trivet.server.command.Permissions;
-import io.trivet.server.command.ShardStrategy.Plain;
 import io.trivet.server.crossshard.call.PipelineBatch.Entry;
+import io.trivet.server.crossshard.strategy.WaiterOrder;
 import io.trivet.server.execute.Client;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestReader;
@@ -15,12 +14,9 @@ import io.trivet.server.route.CrossShardRules;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.session.Transaction.Queued;
-import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the pipelined requests that can share a transaction across shards with a client's present
@@ -92,11 +88,14 @@ public final class PipelineBatcher {
     List<Entry> entries = new ArrayList<>(List.of(first));
     int worthwhile = 1;
     int commands = first.commands().size();
-    Map<Bytes, CommandSpec> signalled = new HashMap<>();
+    WaiterOrder waiters = new WaiterOrder();
     while (commands < commandLimit) {
-      noteSignals(entries.getLast(), signalled);
+      entries.getLast().commands().forEach(each -> waiters.add(each.spec(), each.request()));
       Entry entry = next(behind);
-      if (entry == null || (!takesWrites && writes(entry)) || overtakesWaiters(entry, signalled)) {
+      if (entry == null
+          || (!takesWrites && writes(entry))
+          || !entry.commands().stream()
+              .allMatch(each -> waiters.admits(each.spec(), each.request()))) {
         break;
       }
       entries.add(entry);
@@ -107,46 +106,6 @@ public final class PipelineBatcher {
       }
     }
     return entries.subList(0, worthwhile);
-  }
-
-  /// Notes the keys on which an entry may wake a blocked client, each with its command.
-  private static void noteSignals(Entry entry, Map<Bytes, CommandSpec> signalled) {
-    for (Queued command : entry.commands()) {
-      if (writes(command) && maySignal(command.spec())) {
-        command
-            .keys(bits -> KeyFlag.writes(bits) && !takes(bits))
-            .forEach(key -> signalled.put(key, command.spec()));
-      }
-    }
-  }
-
-  private static boolean maySignal(CommandSpec spec) {
-    return switch (spec.group()) {
-      case LIST, SORTED_SET, GEO, STREAM -> true;
-      case GENERIC -> spec.has(CommandFlag.DENY_OOM) || spec.strategy() == Plain.BORROW;
-      default -> false;
-    };
-  }
-
-  /// Blocked clients are served after the batch. Until then, only more of the same command may use
-  /// their keys, and only to add to them.
-  private static boolean overtakesWaiters(Entry entry, Map<Bytes, CommandSpec> signalled) {
-    return !signalled.isEmpty()
-        && entry.commands().stream().anyMatch(command -> overtakesWaiters(command, signalled));
-  }
-
-  private static boolean overtakesWaiters(Queued command, Map<Bytes, CommandSpec> signalled) {
-    return command.keys(bits -> !adds(bits)).stream().anyMatch(signalled::containsKey)
-        || command.keys(PipelineBatcher::adds).stream()
-            .anyMatch(key -> !signalled.getOrDefault(key, command.spec()).equals(command.spec()));
-  }
-
-  private static boolean adds(int keyFlagBits) {
-    return (keyFlagBits & KeyFlag.RW.bit()) != 0 && !takes(keyFlagBits);
-  }
-
-  private static boolean takes(int keyFlagBits) {
-    return (keyFlagBits & KeyFlag.DELETE.bit()) != 0;
   }
 
   private static boolean writes(Entry entry) {

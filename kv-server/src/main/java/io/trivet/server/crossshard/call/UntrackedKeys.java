@@ -11,7 +11,6 @@ import io.trivet.server.execute.CommandTraits;
 import io.trivet.server.execute.KeyLocks;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Session;
-import io.trivet.server.session.Transaction;
 import io.trivet.server.tracking.Tracker;
 import io.trivet.server.tracking.TrackingOptions;
 import io.trivet.server.view.ClusterAccess;
@@ -64,8 +63,7 @@ public final class UntrackedKeys {
     if (isAll || !(isRead || spec.has(CommandFlag.WRITE))) {
       return;
     }
-    for (Bytes key :
-        new Transaction.Queued(spec, request).keys(bits -> isRead || KeyFlag.writes(bits))) {
+    for (Bytes key : spec.keys(request, bits -> isRead || KeyFlag.writes(bits))) {
       if (!(areNamedKeysTracked && named.contains(key))
           && (isRead || tracker.wantsOwnWrite(key))
           && keys.add(key)) {

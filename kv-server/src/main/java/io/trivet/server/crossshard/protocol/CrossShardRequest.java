@@ -1,5 +1,6 @@
 package io.trivet.server.crossshard.protocol;
 
+import java.util.Collection;
 import java.util.List;
 
 /// A command, EXEC or script that may use several shards, as its home sees it.
@@ -45,6 +46,11 @@ public interface CrossShardRequest {
 
   /// That frame ends at `sequence`. The request has taken effect if and only if it commits (T6).
   default void decided(long sequence) {}
+
+  /// For the statistics: the claims of each client's request that ends with this one.
+  default List<Collection<Claim>> claimsByRequest(Collection<Claim> all) {
+    return List.of(all);
+  }
 
   /// The last call, made exactly once.
   void ended(Outcome outcome);

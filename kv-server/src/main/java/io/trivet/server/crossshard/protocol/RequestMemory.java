@@ -54,6 +54,11 @@ public final class RequestMemory {
 
     private Lease() {}
 
+    /// A lease of the same node that holds nothing yet.
+    public Lease another() {
+      return lease();
+    }
+
     /// Admits a request whose arguments, parsed and planned, take so many bytes, if it is its turn.
     public boolean tryAdmit(long bytes) {
       boolean isAdmitted = arguments.tryHold(bytes);

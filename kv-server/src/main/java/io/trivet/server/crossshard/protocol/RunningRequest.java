@@ -239,15 +239,16 @@ final class RunningRequest {
   }
 
   void completed(ShardRanges ranges) {
-    countPrefix(ranges);
+    List<Collection<Claim>> requests = request.claimsByRequest(claims);
+    requests.forEach(each -> countPrefix(each, ranges));
     removeAttempt();
-    end(new Outcome.Completed());
+    end(new Outcome.Completed(), requests.size());
   }
 
   /// Scripts pass empty keys for those that they do not use.
-  private void countPrefix(ShardRanges ranges) {
+  private void countPrefix(Collection<Claim> used, ShardRanges ranges) {
     List<Bytes> keys = new ArrayList<>();
-    for (Claim claim : claims) {
+    for (Claim claim : used) {
       if (claim instanceof Claim.Key named && !named.key().isEmpty()) {
         keys.add(named.key());
       }
@@ -294,9 +295,13 @@ final class RunningRequest {
   }
 
   private void end(Outcome outcome) {
+    end(outcome, request.claimsByRequest(claims).size());
+  }
+
+  private void end(Outcome outcome, int requests) {
     hasEnded = true;
     coordinator.remove(this);
-    context.environment.monitor().countEnd(outcome);
+    context.environment.monitor().countEnd(outcome, requests);
     request.ended(outcome);
   }
 }

@@ -73,8 +73,8 @@ public final class TransactionMonitor {
     return reports.values().stream().reduce(TransactionStats.IDLE, TransactionStats::plus);
   }
 
-  void countEnd(Outcome outcome) {
-    results.merge(Result.of(outcome), 1L, Long::sum);
+  void countEnd(Outcome outcome, long requests) {
+    results.merge(Result.of(outcome), requests, Long::sum);
   }
 
   void countConflict(boolean fallsBack) {

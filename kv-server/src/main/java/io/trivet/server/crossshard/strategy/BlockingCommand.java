@@ -5,12 +5,12 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.crossshard.protocol.Claim;
-import io.trivet.server.crossshard.protocol.CrossShardRequest;
 import io.trivet.server.crossshard.protocol.Execution;
 import io.trivet.server.crossshard.protocol.Outcome;
 import io.trivet.server.crossshard.protocol.RequestMemory;
 import io.trivet.server.crossshard.protocol.ShardTransactions;
 import io.trivet.server.crossshard.protocol.Watch;
+import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.receipt.Receipt;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.value.ValueType;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// attempt takes data, so two shards never pop for one client.
 ///
 /// Threads: the shard's. Invariants: it is answered once, and not while an attempt is in progress.
-final class BlockingCommand implements CrossShardRequest, RunningCommand {
+final class BlockingCommand implements BatchMember, RunningCommand {
 
   private enum State {
     ATTEMPTING,
@@ -39,6 +39,7 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
   private final ReceivedRequest.Single request;
   private final HomeShard home;
   private final ShardTransactions transactions;
+  private final GroupCommit groups;
   private final WaitQueues queues;
   private final RequestMemory.Lease results;
   private final Receipt receipt;
@@ -62,6 +63,7 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
       ReceivedRequest.Single request,
       HomeShard home,
       ShardTransactions transactions,
+      GroupCommit groups,
       WaitQueues queues,
       RequestMemory.Lease results,
       Receipt receipt,
@@ -69,6 +71,7 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
     this.request = request;
     this.home = home;
     this.transactions = transactions;
+    this.groups = groups;
     this.queues = queues;
     this.results = results;
     this.receipt = receipt;
@@ -97,7 +100,26 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
       case ShardStrategy.EachStream streams -> queues.add(this, keys, streams.group().apply(call));
       case null, default -> queues.add(this, keys.subList(0, 1), ValueType.LIST); // a move's source
     }
-    transactions.submit(this);
+    if (request.spec().strategy() instanceof ShardStrategy.FirstReady) {
+      groups.submit(this);
+    } else {
+      transactions.submit(this);
+    }
+  }
+
+  @Override
+  public Caller caller() {
+    return request.caller();
+  }
+
+  @Override
+  public List<Call> calls() {
+    return List.of(call);
+  }
+
+  @Override
+  public void executed(List<Reply> replies) {
+    reply = replies.getFirst();
   }
 
   boolean isSleeping() {
@@ -191,6 +213,7 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
     } else {
       end(Outcomes.answer(outcome, reply, false));
     }
+    groups.ended(this);
   }
 
   private void foundNothing() {
@@ -224,7 +247,7 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
   public void cancel() {
     isCancelled = true;
     switch (state) {
-      case ATTEMPTING -> transactions.cancel(this);
+      case ATTEMPTING -> groups.cancel(this);
       case SLEEPING -> end(new Answer.Cancelled());
       case ENDED -> {}
     }

@@ -3,11 +3,11 @@ package io.trivet.server.crossshard.strategy;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.crossshard.protocol.Claim;
-import io.trivet.server.crossshard.protocol.CrossShardRequest;
 import io.trivet.server.crossshard.protocol.Execution;
 import io.trivet.server.crossshard.protocol.Outcome;
 import io.trivet.server.crossshard.protocol.RequestMemory;
 import io.trivet.server.crossshard.protocol.Watch;
+import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.receipt.Receipt;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// A command's error is its reply, and the other commands still commit, as in Redis.
 ///
 /// Threads: the shard's.
-final class CommandTransaction implements CrossShardRequest {
+final class CommandTransaction implements BatchMember {
 
   /// A parsed command, or its syntax error.
   private record Command(@Nullable Call call, Reply error) {
@@ -34,11 +34,13 @@ final class CommandTransaction implements CrossShardRequest {
 
   private final ReceivedRequest request;
   private final HomeShard home;
+  private final GroupCommit groups;
   private final HomeScripts scripts;
   private final RequestMemory.Lease results;
   private final Receipt receipt;
   private final Consumer<Answer> answered;
   private final List<Command> commands = new ArrayList<>();
+  private final List<Call> calls = new ArrayList<>();
   private final Escalation escalation = new Escalation();
   private final boolean isExec;
   private final boolean hasScript;
@@ -47,12 +49,14 @@ final class CommandTransaction implements CrossShardRequest {
   CommandTransaction(
       ReceivedRequest request,
       HomeShard home,
+      GroupCommit groups,
       HomeScripts scripts,
       RequestMemory.Lease results,
       Receipt receipt,
       Consumer<Answer> answered) {
     this.request = request;
     this.home = home;
+    this.groups = groups;
     this.scripts = scripts;
     this.results = results;
     this.receipt = receipt;
@@ -73,6 +77,7 @@ final class CommandTransaction implements CrossShardRequest {
       try {
         Call call = queued.spec().parse(queued.request(), database);
         commands.add(new Command(call, Reply.NONE));
+        calls.add(call);
         if (queued.spec().selectsDatabase()) {
           database = UsedKey.namedDatabase(call, home.databases());
         }
@@ -82,14 +87,39 @@ final class CommandTransaction implements CrossShardRequest {
     }
   }
 
+  /// Whether it may be the member of a batch. A failed watch would abort the other members.
+  boolean mayShareTransaction() {
+    return !isBatch()
+        && watches().isEmpty()
+        && !calls.isEmpty()
+        && calls.size() == commands.size()
+        && calls.stream().allMatch(CommandTransaction::needsOneRound);
+  }
+
+  private static boolean needsOneRound(Call call) {
+    return call.spec().isSingleKey() || call.spec().strategy() == ShardStrategy.Plain.SPLIT;
+  }
+
+  @Override
+  public Caller caller() {
+    return request.caller();
+  }
+
+  @Override
+  public List<Call> calls() {
+    return calls;
+  }
+
+  @Override
+  public void executed(List<Reply> replies) {
+    reply = isExec ? Reply.array(replies) : replies.getFirst();
+  }
+
   @Override
   public List<Claim> claims() {
     List<Claim> claims = new ArrayList<>();
-    for (Command command : commands) {
-      Call call = command.call();
-      if (call != null) {
-        claims.addAll(isExec ? Planner.claims(call, home) : Planner.claimsAlone(call, home));
-      }
+    for (Call call : calls) {
+      claims.addAll(isExec ? Planner.claims(call, home) : Planner.claimsAlone(call, home));
     }
     return claims;
   }
@@ -167,6 +197,7 @@ final class CommandTransaction implements CrossShardRequest {
       scripts.end(outcome instanceof Outcome.Completed);
     }
     answered.accept(Outcomes.answer(outcome, reply, isExec));
+    groups.ended(this);
   }
 
   /// Alternates between scripts and the runs of other commands between them.
@@ -183,7 +214,7 @@ final class CommandTransaction implements CrossShardRequest {
     void advance() {
       List<Command> rest = commands.subList(replies.size(), commands.size());
       if (rest.isEmpty()) {
-        reply = isExec ? Reply.array(replies) : replies.getFirst();
+        executed(replies);
         execution.commit();
       } else if (rest.getFirst().isScript()) {
         Call call = Objects.requireNonNull(rest.getFirst().call());

@@ -5,6 +5,7 @@ import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.WaitedKeys;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.value.ValueType;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -16,10 +17,14 @@ final class FirstReady {
   private final Planner planner;
   private final Call call;
   private final ValueType type;
+  private final int pops;
   private final List<UsedKey> keys;
   private final KeyPositions positions = new KeyPositions();
 
-  FirstReady(Planner planner, Call call, ValueType type) {
+  /// @param pops how often to pop. If several find a key, the reply is an array with one for each;
+  ///   those that come after its last element are absent
+  FirstReady(Planner planner, Call call, ValueType type, int pops) {
+    this.pops = pops;
     this.planner = planner;
     this.call = call;
     this.type = type;
@@ -37,12 +42,12 @@ final class FirstReady {
       return inspectFrom(0);
     }
     return new Plan.Round(
-        List.of(planner.run(Planner.narrowed(call, positions, leading))),
+        pop(leading),
         false,
         results -> {
           Reply reply = results.getFirst().reply();
           if (!(WaitedKeys.ignoringType(call, reply) instanceof Reply.Absent)) {
-            return new Plan.Done(reply);
+            return done(results);
           }
           // A key of another type, which a waiting client ignores, may hide a leading key with
           // data.
@@ -58,10 +63,21 @@ final class FirstReady {
           for (int i = 0; i < results.size(); i++) {
             ValueType found = results.get(i).keyInfo().type();
             if (WaitedKeys.isReady(call, found, type)) {
-              return planner.inOneShard(Planner.narrowed(call, positions, List.of(first + i)));
+              return new Plan.Round(pop(List.of(first + i)), true, this::done);
             }
           }
           return new Plan.Done(Reply.absentArray());
         });
+  }
+
+  private List<Plan.Part> pop(List<Integer> from) {
+    return Collections.nCopies(pops, planner.run(Planner.narrowed(call, positions, from)));
+  }
+
+  private Plan done(List<Plan.Result> results) {
+    return new Plan.Done(
+        pops == 1
+            ? results.getFirst().reply()
+            : Reply.array(results.stream().map(Plan.Result::reply).toList()));
   }
 }

@@ -15,12 +15,14 @@ public final class HomeRequests {
   private final ShardTransactions transactions;
   private final HomeShard home;
   private final WaitQueues waits;
+  private final GroupCommit groups;
 
   /// @param scheduler the shard's thread
   public HomeRequests(ShardTransactions transactions, AgentScheduler scheduler, HomeShard home) {
     this.transactions = transactions;
     this.home = home;
     this.waits = new WaitQueues(transactions, scheduler);
+    this.groups = new GroupCommit(transactions, scheduler, home);
   }
 
   /// Starts a request. A blocking command waits here until its timeout.
@@ -37,17 +39,22 @@ public final class HomeRequests {
       Consumer<Answer> answered) {
     if (request instanceof ReceivedRequest.Single single && waits(single)) {
       BlockingCommand command =
-          new BlockingCommand(single, home, transactions, waits, results, receipt, answered);
+          new BlockingCommand(
+              single, home, transactions, groups, waits, results, receipt, answered);
       command.start();
       return command;
     }
     CommandTransaction transaction =
-        new CommandTransaction(request, home, scripts, results, receipt, answered);
-    transactions.submit(transaction);
+        new CommandTransaction(request, home, groups, scripts, results, receipt, answered);
+    if (transaction.mayShareTransaction()) {
+      groups.submit(transaction);
+    } else {
+      transactions.submit(transaction);
+    }
     return new RunningCommand() {
       @Override
       public void cancel() {
-        transactions.cancel(transaction);
+        groups.cancel(transaction);
       }
 
       @Override

@@ -99,7 +99,7 @@ final class Planner {
       case ShardStrategy _ when isInOneShard(call) -> inOneShard(call);
       case ShardStrategy.BorrowByPatterns _ -> new Borrowing(this, call).plan();
       case ShardStrategy.EachStream _ -> new StreamReads(this, call).plan();
-      case ShardStrategy.FirstReady(ValueType type) -> new FirstReady(this, call, type).plan();
+      case ShardStrategy.FirstReady(ValueType type) -> new FirstReady(this, call, type, 1).plan();
       case ShardStrategy.Compose compose ->
           new Splitting(this, call).compose(compose.steps().apply(call));
     };

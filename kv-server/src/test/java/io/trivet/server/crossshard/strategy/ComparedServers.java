@@ -21,8 +21,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -146,6 +149,27 @@ final class ComparedServers implements AutoCloseable {
     requests.forEach(sender::send);
     sender.take();
     compare(queue, true, started.reply(protocol), sender.ask("EXEC"));
+  }
+
+  /// Sends EXECs of different clients at once. One server runs them in the order of their replies.
+  void concurrently(int home, List<List<List<String>>> queues) {
+    history.add(home + ", concurrently: " + queues);
+    Map<ThreeShards.Started, List<Request>> answered =
+        new TreeMap<>(Comparator.comparingInt(each -> each.answerNumber));
+    Map<ThreeShards.Started, List<Request>> running = new LinkedHashMap<>();
+    for (List<List<String>> queue : queues) {
+      List<Request> requests = queue.stream().map(ComparedServers::request).toList();
+      running.put(cluster.start(home, cluster.exec(database(), requests, List.of())), requests);
+    }
+    cluster.settle();
+    answered.putAll(running);
+    answered.forEach((exec, requests) -> {
+      client.send("MULTI");
+      requests.forEach(client::send);
+      client.take();
+      assertThat(exec.reply(protocol)).as(this::describe).isEqualTo(client.ask("EXEC"));
+    });
+    assertThat(events(shardSubscribers)).as(this::describe).isEqualTo(events(singleSubscribers));
   }
 
   void watch(String key) {

@@ -48,6 +48,25 @@ final class CrossShardDifferentialTest {
     }
   }
 
+  @Test
+  void theyAlsoDoWhenClientsShareTransactions() {
+    for (long seed : TestSeeds.required(2).from(1)) {
+      SplittableRandom random = new SplittableRandom(seed);
+      RandomCommands commands = new RandomCommands(random);
+      try (ComparedServers servers = new ComparedServers((int) seed)) {
+        for (int i = 0; i < 10; i++) {
+          servers.concurrently(
+              random.nextInt(1, 4),
+              Stream.generate(() -> List.of(commands.fill(), commands.inOneRound()))
+                  .limit(20)
+                  .toList());
+          servers.compareData();
+          servers.pass(50);
+        }
+      }
+    }
+  }
+
   private static void run(ComparedServers servers, SplittableRandom random) {
     RandomCommands commands = new RandomCommands(random);
     servers.exec(1, Stream.generate(commands::fill).limit(60).toList());

@@ -132,6 +132,11 @@ final class RandomCommands {
     return expand(any(ONE_KEY));
   }
 
+  /// A command that reads, overwrites or removes data in one round.
+  List<String> inOneRound() {
+    return expand(any(List.of("MGET @s+", "MSET @s % @s %", "DEL @*+", "EXISTS @*+", "LPOP @l")));
+  }
+
   /// Any command; some have a wrong or missing argument.
   List<String> next() {
     int dice = random.nextInt(100);

@@ -32,12 +32,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
-/// A shard with a real keyspace and the real commit protocol. Every frame is durable at once.
+/// A shard with a real keyspace and the real commit protocol. A frame is durable at once or never.
 final class ShardFixture implements ShardLog, AgentScheduler {
   private static final TransactionLimits LIMITS = new TransactionLimits(5_000, 30_000, 256 << 20);
 
   final int number;
   final NodeFixture node;
+  final TransactionMonitor monitor = new TransactionMonitor();
 
   /// A client of this shard alone.
   final NodeClient client;
@@ -54,6 +55,7 @@ final class ShardFixture implements ShardLog, AgentScheduler {
   private final Map<AttemptId, Bytes> records = new LinkedHashMap<>();
   private long sequence;
   int epoch;
+  boolean isDurable = true;
   RequestMemory results = new RequestMemory(1 << 30); // the branches get it with the next epoch
   ShardTransactions transactions;
   HomeRequests requests;
@@ -82,7 +84,7 @@ final class ShardFixture implements ShardLog, AgentScheduler {
             node.clock()::wallMs,
             random.split(),
             () -> LIMITS,
-            new TransactionMonitor());
+            monitor);
     try {
       transactions = ShardTransactions.start(environment);
     } catch (MalformedTransactionException e) {
@@ -140,7 +142,9 @@ final class ShardFixture implements ShardLog, AgentScheduler {
 
   @Override
   public void whenDurable(long sequence, Runnable action) {
-    action.run();
+    if (isDurable) {
+      action.run();
+    }
   }
 
   @Override

@@ -45,6 +45,7 @@ final class ThreeShards implements AutoCloseable {
   static final class Started {
     RunningCommand command;
     @Nullable Answer answer;
+    int answerNumber;
 
     /// The bytes of the reply; empty while there is no answer.
     String reply(int protocol) {
@@ -73,6 +74,7 @@ final class ThreeShards implements AutoCloseable {
   Predicate<TransactionMessage> isLost = _ -> false;
 
   private final ArrayDeque<Runnable> inFlight = new ArrayDeque<>();
+  private int answers;
 
   ThreeShards(String... directives) {
     for (int number : RANGES.shards()) {
@@ -128,6 +130,7 @@ final class ThreeShards implements AutoCloseable {
                 answer -> {
                   assertThat(started.answer).as("an earlier answer").isNull();
                   started.answer = answer;
+                  started.answerNumber = ++answers;
                   results.release();
                 });
     return started;

@@ -1,0 +1,167 @@
+package io.trivet.server.crossshard.strategy;
+
+import io.trivet.raft.agent.AgentScheduler;
+import io.trivet.server.crossshard.protocol.CrossShardRequest;
+import io.trivet.server.crossshard.protocol.Outcome;
+import io.trivet.server.crossshard.protocol.ShardTransactions;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/// Lets the small requests of concurrent clients share transactions (ADR 0132). While a few are in
+/// flight, later ones collect in a [BatchQueue].
+///
+/// One client's reserved key or missing shard must not hold up the others. So a batch that is slow
+/// is cancelled, and after any failure all requests run alone for a while.
+///
+/// Threads: the shard's. Invariants: a request that waits has a transaction ahead of it, whose end
+/// starts it; so the end of the epoch ends all.
+final class GroupCommit {
+  /// No request waits for a transaction of other keys that is older.
+  static final long MAX_WAIT_MS = 50;
+
+  /// A batch that is not decided by then is cancelled.
+  static final long MAX_BATCH_MS = 250;
+
+  static final long SUSPENSION_MS = 1_000;
+  private static final long TICK_MS = 10;
+
+  private record Started(BatchQueue queue, long atNs) {}
+
+  private final ShardTransactions transactions;
+  private final AgentScheduler scheduler;
+  private final HomeShard home;
+  private final Map<BatchQueue.Kind, BatchQueue> queues = new HashMap<>();
+  private final Map<CrossShardRequest, Started> started = new LinkedHashMap<>();
+  private final Map<CrossShardRequest, BatchQueue> queued = new HashMap<>();
+
+  /// The members of running batches, unless they were cancelled.
+  private final Map<CrossShardRequest, SharedTransaction> batched = new HashMap<>();
+
+  private long suspendedUntilNs;
+  private boolean isTickScheduled;
+
+  GroupCommit(ShardTransactions transactions, AgentScheduler scheduler, HomeShard home) {
+    this.transactions = transactions;
+    this.scheduler = scheduler;
+    this.home = home;
+    this.suspendedUntilNs = scheduler.nowNs();
+  }
+
+  /// Like [ShardTransactions#submit]. The request must report its end to [#ended].
+  void submit(BatchMember request) {
+    BatchQueue.Kind kind = isSuspended() ? null : BatchQueue.Kind.of(request);
+    if (kind == null) {
+      transactions.submit(request);
+      return;
+    }
+    BatchQueue queue = queues.computeIfAbsent(kind, BatchQueue::new);
+    queue.waiting.add(request);
+    queued.put(request, queue);
+    advance(queue);
+  }
+
+  /// A transaction may end within the call that starts it.
+  private void advance(BatchQueue queue) {
+    while (queue.isReady()) {
+      start(queue, queue.takeBatch());
+    }
+    if (queue.waiting.isEmpty() && queue.inFlight.isEmpty()) {
+      queues.remove(queue.kind, queue);
+    }
+    scheduleTick();
+  }
+
+  private void start(BatchQueue queue, List<BatchMember> members) {
+    members.forEach(queued::remove);
+    if (isSuspended()) {
+      members.forEach(transactions::submit);
+      return;
+    }
+    CrossShardRequest transaction = members.size() == 1 ? members.getFirst() : share(members);
+    queue.inFlight.add(transaction);
+    started.put(transaction, new Started(queue, scheduler.nowNs()));
+    transactions.submit(transaction);
+  }
+
+  private SharedTransaction share(List<BatchMember> members) {
+    SharedTransaction batch = new SharedTransaction(members, home, this);
+    members.forEach(member -> batched.put(member, batch));
+    return batch;
+  }
+
+  /// Like [ShardTransactions#cancel], for any request.
+  void cancel(CrossShardRequest request) {
+    BatchQueue queue = queued.remove(request);
+    if (queue != null) {
+      queue.waiting.remove(request);
+      request.ended(new Outcome.Cancelled());
+    } else {
+      transactions.cancel(Objects.requireNonNullElse(batched.remove(request), request));
+    }
+  }
+
+  /// A request or a batch has got its [Outcome].
+  void ended(CrossShardRequest request) {
+    batched.remove(request);
+    Started ended = started.remove(request);
+    if (ended != null) {
+      stopWaitingFor(request, ended.queue());
+    }
+  }
+
+  private void stopWaitingFor(CrossShardRequest transaction, BatchQueue queue) {
+    if (queue.inFlight.remove(transaction)) {
+      advance(queue);
+    }
+  }
+
+  /// A batch has ended without an effect for this member.
+  void runAlone(BatchMember member) {
+    if (batched.remove(member) == null) {
+      member.ended(new Outcome.Cancelled());
+    } else {
+      transactions.submit(member);
+    }
+  }
+
+  /// A batch has failed, and the next would probably fail too.
+  void suspend() {
+    suspendedUntilNs = scheduler.nowNs() + TimeUnit.MILLISECONDS.toNanos(SUSPENSION_MS);
+  }
+
+  private boolean isSuspended() {
+    return scheduler.nowNs() - suspendedUntilNs < 0;
+  }
+
+  private void scheduleTick() {
+    if (!isTickScheduled && !(queued.isEmpty() && batched.isEmpty())) {
+      isTickScheduled = true;
+      scheduler.after(TimeUnit.MILLISECONDS.toNanos(TICK_MS), this::tick);
+    }
+  }
+
+  private void tick() {
+    isTickScheduled = false;
+    new LinkedHashMap<>(started).forEach(this::limit);
+    scheduleTick();
+  }
+
+  /// Pops have no limit, because all of a queue need the same keys.
+  private void limit(CrossShardRequest transaction, Started start) {
+    long ageMs = TimeUnit.NANOSECONDS.toMillis(scheduler.nowNs() - start.atNs());
+    if (ageMs < MAX_WAIT_MS || start.queue().kind.isPop()) {
+      return;
+    }
+    stopWaitingFor(transaction, start.queue());
+    if (!(transaction instanceof SharedTransaction)) {
+      started.remove(transaction);
+    } else if (ageMs >= MAX_BATCH_MS) {
+      started.remove(transaction);
+      transactions.cancel(transaction);
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package io.trivet.server.crossshard.strategy;
+
+import io.trivet.server.command.Call;
+import io.trivet.server.command.ShardStrategy;
+import io.trivet.server.crossshard.protocol.Claim;
+import io.trivet.server.crossshard.protocol.CrossShardRequest;
+import io.trivet.server.crossshard.protocol.Execution;
+import io.trivet.server.crossshard.protocol.Outcome;
+import io.trivet.server.crossshard.protocol.RequestMemory;
+import io.trivet.server.crossshard.protocol.Watch;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.reply.ReplySize;
+import io.trivet.storage.memory.RequestBudget;
+import io.trivet.storage.value.ValueType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/// One transaction that executes the requests of several clients, in their order (ADR 0132).
+///
+/// No client gets its refusal: a member for which it has had no effect runs alone afterwards.
+///
+/// Threads: the shard's. Invariants: if an attempt commits, exactly the members in `executed` have
+/// had an effect.
+final class SharedTransaction implements CrossShardRequest {
+  private final List<BatchMember> members;
+  private final HomeShard home;
+  private final GroupCommit owner;
+  private final RequestMemory.Lease results;
+  private final List<BatchMember> executed = new ArrayList<>();
+  private boolean isDecided;
+  private boolean isRolledBack;
+
+  /// @param members at least two, of one [BatchQueue]
+  SharedTransaction(List<BatchMember> members, HomeShard home, GroupCommit owner) {
+    this.members = members;
+    this.home = home;
+    this.owner = owner;
+    this.results = members.getFirst().resultMemory().another();
+  }
+
+  /// The steps claim all that they use.
+  @Override
+  public List<Claim> claims() {
+    return List.of();
+  }
+
+  @Override
+  public List<Watch> watches() {
+    return List.of();
+  }
+
+  @Override
+  public RequestMemory.Lease resultMemory() {
+    return results;
+  }
+
+  @Override
+  public boolean waitsForShards() {
+    return false;
+  }
+
+  @Override
+  public void execute(Execution execution) {
+    CommandRounds rounds =
+        new CommandRounds(execution, members.getFirst().caller(), home, new Escalation());
+    Call first = members.getFirst().calls().getFirst();
+    if (first.spec().strategy() instanceof ShardStrategy.FirstReady(ValueType type)) {
+      Plan pops = new FirstReady(rounds.planner(), first, type, members.size()).plan();
+      rounds.run(
+          List.of(pops),
+          true,
+          replies -> popped(replies.getFirst(), execution),
+          _ -> rollBack(execution));
+      return;
+    }
+    List<Plan> plans = new ArrayList<>();
+    for (BatchMember member : members) {
+      for (Call call : member.calls()) {
+        plans.add(Planner.orError(() -> rounds.planner().plan(call)));
+      }
+    }
+    rounds.run(plans, true, replies -> replied(replies, execution), _ -> rollBack(execution));
+  }
+
+  /// A pop that has found its key empty must still try the later keys.
+  private void popped(Reply reply, Execution execution) {
+    if (reply instanceof Reply.Failure) {
+      rollBack(execution); // of the first pop; later ones may have taken elements
+      return;
+    }
+    List<? extends Reply> replies =
+        reply instanceof Reply.Aggregate all ? all.elements() : List.of();
+    for (int i = 0; i < replies.size(); i++) {
+      if (!(replies.get(i) instanceof Reply.Absent)
+          && !deliver(members.get(i), List.of(replies.get(i)))) {
+        rollBack(execution);
+        return;
+      }
+    }
+    execution.commit();
+  }
+
+  private void replied(List<Reply> replies, Execution execution) {
+    int from = 0;
+    for (BatchMember member : members) {
+      int to = from + member.calls().size();
+      if (!deliver(member, List.copyOf(replies.subList(from, to)))) {
+        rollBack(execution);
+        return;
+      }
+      from = to;
+    }
+    execution.commit();
+  }
+
+  /// Refuses a lack of memory, which the other members may have caused, and replies that would have
+  /// to be charged to the member.
+  private boolean deliver(BatchMember member, List<Reply> replies) {
+    long bytes = 0;
+    for (Reply reply : replies) {
+      bytes += ReplySize.bytes(reply);
+      if (bytes > RequestBudget.SMALL_BYTES
+          || (reply instanceof Reply.Failure(String text) && text.startsWith("OOM "))) {
+        return false;
+      }
+    }
+    member.executed(replies);
+    executed.add(member);
+    return true;
+  }
+
+  private void rollBack(Execution execution) {
+    abandoned();
+    isRolledBack = true;
+    execution.rollBack();
+  }
+
+  @Override
+  public void abandoned() {
+    if (!isDecided) {
+      executed.forEach(BatchMember::abandoned);
+      executed.clear();
+    }
+  }
+
+  @Override
+  public void deciding() {
+    isDecided = true;
+    executed.forEach(BatchMember::deciding);
+  }
+
+  @Override
+  public void decided(long sequence) {
+    executed.forEach(member -> member.decided(sequence));
+  }
+
+  @Override
+  public List<Collection<Claim>> claimsByRequest(Collection<Claim> all) {
+    List<Collection<Claim>> byRequest = new ArrayList<>(executed.size());
+    for (BatchMember member : executed) {
+      List<Claim> claims = new ArrayList<>();
+      member.calls().forEach(call -> claims.addAll(Planner.claims(call, home)));
+      byRequest.add(claims);
+    }
+    return byRequest;
+  }
+
+  @Override
+  public void ended(Outcome outcome) {
+    results.release();
+    if (isRolledBack || !(outcome instanceof Outcome.Completed)) {
+      owner.suspend();
+    }
+    for (BatchMember member : members) {
+      if (executed.contains(member)) {
+        member.ended(outcome);
+      } else {
+        owner.runAlone(member);
+      }
+    }
+    owner.ended(this);
+  }
+}

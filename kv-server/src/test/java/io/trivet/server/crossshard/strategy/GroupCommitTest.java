@@ -1,0 +1,218 @@
+package io.trivet.server.crossshard.strategy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.server.crossshard.protocol.KeyPrefixes;
+import io.trivet.server.crossshard.protocol.LogPosition;
+import io.trivet.server.crossshard.protocol.TransactionMessage;
+import io.trivet.server.crossshard.protocol.TransactionMonitor;
+import io.trivet.server.crossshard.strategy.ThreeShards.Started;
+import io.trivet.server.node.NodeClient;
+import io.trivet.server.receipt.Receipt;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
+import io.trivet.storage.memory.RequestBudget;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Requests of different clients share a transaction, and none suffers for another (ADR 0132).
+final class GroupCommitTest {
+  private static final String POP = "BLPOP {b} {c} {a} 0";
+
+  private final ThreeShards cluster = new ThreeShards();
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void writesBehindThoseInFlightShareOnePrepareAndAreCountedSingly() {
+    occupy("MSET {b}%d x {c}%<d x");
+    List<Started> requests =
+        List.of(
+            start("MSET job:{b} 1 job:{a} 1"),
+            exec("INCR job:{b}", "LPOP job:{a}", "INCR job:{a}"),
+            start("DEL old:{b} old:{a}"));
+    cluster.settle();
+
+    assertThat(requests)
+        .extracting(Started::text)
+        .containsExactly("+OK", ":2 -" + ErrorText.WRONG_TYPE.text() + " :2", ":0");
+    assertThat(prepares(3)).isOne();
+    TransactionMonitor monitor = cluster.shard(1).monitor;
+    assertThat(monitor.ended(TransactionMonitor.Result.COMPLETED))
+        .isEqualTo(BatchQueue.MAX_IN_FLIGHT + 3);
+    assertThat(monitor.prefixes().top(cluster.clock.wallMs()))
+        .containsExactly(new KeyPrefixes.Count("job:", 2), new KeyPrefixes.Count("old:", 1));
+  }
+
+  @Test
+  void eachMemberHasItsOwnDatabaseAndReceipt() {
+    cluster.local("SET {a} 1");
+    occupy("MSET {b}%d x {c}%<d x");
+    List<String> receipts = new ArrayList<>();
+    for (int database : List.of(5, 0)) {
+      cluster.receipt =
+          new Receipt() {
+            @Override
+            public void suspend() {
+              receipts.add(database + " suspended");
+            }
+
+            @Override
+            public void resume() {
+              receipts.add(database + " resumed");
+            }
+
+            @Override
+            public void complete(Reply reply, long sequence) {
+              receipts.add(database + " deleted " + ((Reply.Int64) reply).value());
+            }
+          };
+      cluster.start(1, cluster.single(database, Request.of("DEL", "{b}", "{a}")));
+    }
+    cluster.settle();
+
+    assertThat(receipts).containsExactly("5 resumed", "0 resumed", "5 deleted 0", "0 deleted 1");
+  }
+
+  @Test
+  void popsOfTheSameKeysShareATransactionAndTheRestGoesOnToLaterKeys() {
+    cluster.local("RPUSH {c} 1 2 3 4");
+    cluster.local("RPUSH {a} 5");
+    List<Started> pops = Stream.generate(() -> start(POP)).limit(6).toList();
+    cluster.settle();
+
+    assertThat(pops)
+        .extracting(Started::text)
+        .containsExactly("{c} 1", "{c} 2", "{c} 3", "{c} 4", "{a} 5", "");
+    assertThat(prepares(2)).isEqualTo(2);
+    cluster.local("RPUSH {b} 6");
+    assertThat(pops.getLast().text()).isEqualTo("{b} 6");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPopWhoseClientHasLeftTakesNothing(boolean hasBatchStarted) {
+    cluster.local("RPUSH {c} 1 2 3");
+    List<Started> pops = Stream.generate(() -> start(POP)).limit(3).toList();
+    if (hasBatchStarted) {
+      deliverUntilAnswered(pops.getFirst());
+    }
+    pops.get(1).command.cancel();
+    cluster.settle();
+
+    assertThat(pops.get(1).answer).isEqualTo(new Answer.Cancelled());
+    assertThat(pops.getLast().text()).isEqualTo("{c} 2");
+    assertThat(cluster.local("LLEN {c}")).isEqualTo(":1");
+  }
+
+  @Test
+  void aBlockedClientGetsAnElementBeforeALaterMemberCouldTakeIt() {
+    NodeClient blocked = cluster.shard(3).node.connect();
+    blocked.send("BLPOP", "{a}", "0");
+    occupy("MSET {b}%d x {c}%<d x");
+    exec("SET {b} 1", "RPUSH {a} job");
+    Started later = exec("SET {b} 2", "LPOP {a}");
+    cluster.settle();
+
+    assertThat(blocked.take()).contains("job");
+    assertThat(later.text()).isEqualTo("+OK $-1");
+  }
+
+  @Test
+  void aKeyThatStaysReservedDelaysOtherKeysOnlyBriefly() {
+    cluster.shard(2).isDurable = false;
+    cluster.run(2, "MSET {c}held 1 {a}held 1");
+    occupy("MGET {b}%d {a}held");
+    Started stuck = start("MGET {b}x {a}held");
+    Started free = start("MGET {b}y {a}y");
+    cluster.pass(GroupCommit.MAX_WAIT_MS + GroupCommit.MAX_BATCH_MS);
+
+    assertThat(free.text()).isEqualTo("$-1 $-1");
+    assertThat(stuck.answer).isNull();
+    occupy("MGET {b}%d {a}held");
+    assertThat(cluster.run(1, "MGET {b}z {a}z").text()).isEqualTo("$-1 $-1");
+  }
+
+  @Test
+  void anUnavailableShardAffectsOnlyTheMembersThatNeedIt() {
+    cluster.shard(3).transactions.drain(true);
+    occupy("MSET {b}%d x {c}%<d x");
+    Started waiting = exec("INCR {b}x", "INCR {a}");
+    Started served = exec("INCR {b}y", "INCR {c}");
+    cluster.settle();
+    assertThat(served.text()).isEqualTo(":1 :1");
+
+    cluster.shard(3).transactions.drain(false);
+    cluster.pass(GroupCommit.SUSPENSION_MS);
+    assertThat(waiting.text()).isEqualTo(":1 :1");
+    assertThat(cluster.shard(1).monitor.ended(TransactionMonitor.Result.CANCELLED)).isZero();
+  }
+
+  @Test
+  void aLargeReplyRollsTheBatchBackAndEachMemberRunsOnce() {
+    cluster.local("SETRANGE {a}large " + RequestBudget.SMALL_BYTES + " x");
+    occupy("MSET {b}%d x {c}%<d x");
+    Started small = exec("INCR {b}x", "INCR {a}x");
+    Started large = exec("INCR {a}y", "GET {a}large", "INCR {b}y");
+    cluster.settle();
+
+    assertThat(small.text()).isEqualTo(":1 :1");
+    assertThat(large.text()).startsWith(":1 ").endsWith("x :1");
+    assertThat(prepares(3)).isEqualTo(3);
+  }
+
+  @Test
+  void atTheEndOfTheEpochOnlyTheExecutedMembersOfADecidedBatchAreInDoubt() {
+    cluster.local("RPUSH {c} 1 2");
+    List<Started> pops = Stream.generate(() -> start(POP)).limit(3).toList();
+    deliverUntilAnswered(pops.getFirst());
+    cluster.shard(1).isDurable = false;
+    Started queued = cluster.run(1, POP);
+    cluster.failOver(1);
+
+    assertThat(pops.get(1).text()).startsWith("-INDOUBT");
+    assertThat(pops.get(2).answer).isInstanceOf(Answer.Reroute.class);
+    assertThat(queued.answer).isInstanceOf(Answer.Reroute.class);
+  }
+
+  /// Starts so many requests that the next of their kind must wait.
+  private void occupy(String format) {
+    for (int i = 0; i < BatchQueue.MAX_IN_FLIGHT; i++) {
+      start(format.formatted(i));
+    }
+  }
+
+  private Started start(String line) {
+    return cluster.start(1, line);
+  }
+
+  private Started exec(String... lines) {
+    return cluster.start(
+        1,
+        cluster.exec(
+            0, Stream.of(lines).map(line -> Request.of(line.split(" "))).toList(), List.of()));
+  }
+
+  private void deliverUntilAnswered(Started request) {
+    while (request.answer == null) {
+      assertThat(cluster.deliver()).isTrue();
+    }
+  }
+
+  private long prepares(int shard) {
+    return cluster.sent.stream()
+        .filter(each ->
+            each instanceof TransactionMessage.Prepared(_, LogPosition at, _)
+                && at.shard() == shard)
+        .count();
+  }
+}
