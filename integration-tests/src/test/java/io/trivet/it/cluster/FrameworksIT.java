@@ -59,9 +59,9 @@ final class FrameworksIT {
       cluster.awaitWhole();
       Map<String, String> colocated = leaveAll("first");
       // This moves the queues, and from here on their requests span shards.
-      assertThat(cluster.kv("colocate", "--remove", "bull:*:", "celery", "rq:").output())
-          .contains("Placement rules:")
-          .doesNotContain("bull");
+      assertThat(cluster.kv("colocate", "--remove", "bull:*:", "celery$", "rq:*", "typo:").output())
+          .contains("Placement rules:", "There is no rule typo:")
+          .doesNotContain("bull", "celery", " rq:");
       cluster.awaitWhole();
       fetchAll(colocated, "first");
       Map<String, String> tickets = leaveAll("before");

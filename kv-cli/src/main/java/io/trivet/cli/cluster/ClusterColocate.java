@@ -8,10 +8,13 @@ import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.node.TimeoutOption;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.raft.map.MapNode;
+import io.trivet.storage.key.PlacementRules;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -35,6 +38,7 @@ final class ClusterColocate implements Callable<Integer> {
 
   private static final int ATTEMPTS = 10;
   private static final long RETRY_MS = 500;
+  private static final Pattern ADDRESS = Pattern.compile("[^*]+:\\d+|\\w+://[^*]+");
 
   @Mixin private TimeoutOption timeout = new TimeoutOption();
   @Mixin private ClusterOptions options = new ClusterOptions(new LoginOptions(timeout));
@@ -60,17 +64,38 @@ final class ClusterColocate implements Callable<Integer> {
     if (isRemoval && patterns.isEmpty()) {
       throw options.misuse("--remove needs an address and a pattern");
     }
+    if (!isRemoval
+        && !hasAddress
+        && !patterns.isEmpty()
+        && ADDRESS.matcher(patterns.getFirst()).matches()) {
+      throw options.misuse(
+          "an option already names the cluster; leave out the address, or end the pattern with *");
+    }
+    Lookout lookout = options.lookout(hasAddress ? arguments.getFirst() : null);
     String action = isRemoval ? "REMOVE" : patterns.isEmpty() ? "LIST" : "ADD";
     String[] command =
         Stream.concat(Stream.of("CLUSTER", "COLOCATE", action), patterns.stream())
             .toArray(String[]::new);
-    List<String> rules = send(options.lookout(hasAddress ? arguments.getFirst() : null), command);
+    String notes = isRemoval ? unknown(patterns, lookout) : "";
+    List<String> rules = send(lookout, command);
     json.print(
-        rules.isEmpty()
-            ? "The cluster has no placement rules.\n"
-            : "Placement rules:\n" + String.join("\n", rules).indent(2),
+        notes
+            + (rules.isEmpty()
+                ? "The cluster has no placement rules.\n"
+                : "Placement rules:\n" + String.join("\n", rules).indent(2)),
         new JsonObject().with("rules", rules));
     return ExitCode.OK;
+  }
+
+  /// A line for each pattern that is no rule. That is no error, so that a removal can be repeated.
+  private static String unknown(List<String> patterns, Lookout lookout)
+      throws IOException, InterruptedException {
+    List<String> rules = send(lookout, new String[] {"CLUSTER", "COLOCATE", "LIST"});
+    return patterns.stream()
+        .filter(
+            each -> PlacementRules.isValid(each) && !rules.contains(PlacementRules.normalize(each)))
+        .map("There is no rule %s to remove.\n"::formatted)
+        .collect(Collectors.joining());
   }
 
   /// The command is idempotent, so it is repeated after a failover.

@@ -164,8 +164,9 @@ public final class ClusterOptions {
           .atRunTime()
           .byDefault(false)
           .means(
-              "Whether the cluster adds a placement rule for each prefix that kv doctor would"
-                  + " suggest one for, if it has at most 10,000 keys. Such a prefix then stays in one"
+              "Whether the cluster adds a placement rule for a prefix that 1,000 requests across"
+                  + " shards have used on one node within two minutes, if it has at most 10,000"
+                  + " keys. Such a prefix then stays in one"
                   + " shard, however much it grows.");
 
   private ClusterOptions() {}

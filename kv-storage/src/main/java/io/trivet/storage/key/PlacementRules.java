@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// 0131). With `bull:*:`, the key `bull:mail:17` has the slot of `{bull:mail:}`.
 ///
 /// - A `*` stands for all bytes up to the first occurrence of the text that follows it.
+/// - A final `$` requires that the key ends there, or continues with a control character.
 /// - A hash tag in the key takes precedence.
 /// - If several patterns match, the shortest prefix counts. Keys that one pattern keeps together
 ///   therefore stay together under any other.
@@ -45,10 +46,15 @@ public final class PlacementRules {
   private final List<String> patterns;
   private final long id;
 
-  /// For each first byte, its patterns, each as the texts between its stars; null if it has none.
+  /// For each first byte, its patterns; null if it has none.
   private final @Nullable Candidates[] byFirstByte = new Candidates[256];
 
-  private record Candidates(List<byte[][]> patterns) {}
+  private record Candidates(List<Parsed> patterns) {}
+
+  /// @param literals the texts between the stars
+  /// @param isAnchored whether the pattern ends with `$`
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Parsed(byte[][] literals, boolean isAnchored) {}
 
   private PlacementRules(int version, Collection<String> patterns) {
     this.version = version;
@@ -61,15 +67,19 @@ public final class PlacementRules {
         (long) version << Integer.SIZE
             | Integer.toUnsignedLong(String.join(",", this.patterns).hashCode());
     this.patterns.stream()
-        .map(PlacementRules::literals)
-        .collect(Collectors.groupingBy(literals -> literals[0][0]))
+        .map(PlacementRules::parsePattern)
+        .collect(Collectors.groupingBy(pattern -> pattern.literals[0][0]))
         .forEach((first, group) -> byFirstByte[first] = new Candidates(group));
   }
 
-  private static byte[][] literals(String pattern) {
-    return Stream.of(pattern.split("\\*+"))
-        .map(text -> text.getBytes(StandardCharsets.US_ASCII))
-        .toArray(byte[][]::new);
+  private static Parsed parsePattern(String pattern) {
+    boolean isAnchored = pattern.endsWith("$");
+    String prefix = isAnchored ? pattern.substring(0, pattern.length() - 1) : pattern;
+    byte[][] literals =
+        Stream.of(prefix.split("\\*+"))
+            .map(text -> text.getBytes(StandardCharsets.US_ASCII))
+            .toArray(byte[][]::new);
+    return new Parsed(literals, isAnchored);
   }
 
   /// The rules of a new cluster.
@@ -117,6 +127,10 @@ public final class PlacementRules {
         .allMatch(each -> each > ' ' && each <= '~' && ",{}?[]\\".indexOf(each) < 0)) {
       throw new IllegalArgumentException(
           "a pattern consists of printable ASCII without spaces or any of ,{}?[]\\ and its only wildcard is *");
+    }
+    if (pattern.matches("(.*\\*)?\\$|.*\\$\\*+")) {
+      throw new IllegalArgumentException(
+          "a pattern can end with $ only after fixed text, as in jobs$");
     }
     return String.join("*", pattern.split("\\*+"));
   }
@@ -169,18 +183,21 @@ public final class PlacementRules {
   /// How many of a key's first bytes decide its slot: all, unless a pattern applies.
   ///
   /// @param heap null if `start` is a native address
-  public int hashedLength(byte @Nullable [] heap, long start, int length) {
+  private int hashedLength(byte @Nullable [] heap, long start, int length) {
     Candidates candidates = length == 0 ? null : byFirstByte[byteAt(heap, start) & 0xFF];
     return candidates == null ? length : hashedLength(candidates.patterns, heap, start, length);
   }
 
   private static int hashedLength(
-      List<byte[][]> patterns, byte @Nullable [] heap, long start, int length) {
+      List<Parsed> patterns, byte @Nullable [] heap, long start, int length) {
     int shortest = NO_MATCH;
     for (int i = 0; i < patterns.size(); i++) {
-      shortest =
-          Math.min(
-              shortest, match(patterns.get(i), heap, start, Math.min(length, MAX_PREFIX_BYTES)));
+      Parsed pattern = patterns.get(i);
+      int end = match(pattern.literals, heap, start, Math.min(length, MAX_PREFIX_BYTES));
+      if (end < shortest
+          && (!pattern.isAnchored || end == length || (byteAt(heap, start + end) & 0xFF) < ' ')) {
+        shortest = end;
+      }
     }
     boolean isExempt =
         shortest == NO_MATCH

@@ -43,6 +43,16 @@ final class PlacementRulesTest {
   }
 
   @Test
+  void aFinalDollarKeepsThePriorityListsOfCeleryTogetherButNotItsResults() {
+    PlacementRules rules = PlacementRules.initial(List.of("celery$"));
+    Bytes result = Bytes.utf8("celery-task-meta-17");
+
+    assertThat(rules.slotOf(Bytes.utf8("celery\006\0263")))
+        .isEqualTo(rules.slotOf(Bytes.utf8("celery")));
+    assertThat(rules.slotOf(result)).isEqualTo(Slot.of(result.array()));
+  }
+
+  @Test
   void aPrefixHasAtMost512Bytes() {
     String longest = "bull:" + "q".repeat(506) + ":";
     assertThat(RULES.slotOf(Bytes.utf8(longest + "1")))
@@ -61,7 +71,8 @@ final class PlacementRulesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "*", "*:x", "a b", "a,b", "{a}", "a?", "a[0-9]", "é"})
+  @ValueSource(
+      strings = {"", "*", "*:x", "a b", "a,b", "{a}", "a?", "a[0-9]", "é", "$", "a*$", "a$*"})
   void refusesAPatternThatWouldNotMeanWhatItSeemsTo(String pattern) {
     assertThatThrownBy(() -> RULES.next(List.of(pattern))).hasMessageStartingWith("a pattern ");
   }
