@@ -8,6 +8,7 @@ import io.trivet.server.command.ChunkedCommand.Computation;
 import io.trivet.server.command.ChunkedCommand.Store;
 import io.trivet.server.command.ChunkedCommand.Transfer;
 import io.trivet.server.command.ChunkedHandler;
+import io.trivet.server.command.Composition;
 import io.trivet.server.command.LongWords;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.crossshard.protocol.Claim;
@@ -112,11 +113,12 @@ final class Chunking {
       return null;
     }
     elements.forEach(element -> LongWords.requireElement(element.length()));
-    Chunking chunking = new Chunking(planner, call, command, limits);
-    List<Claim> claims =
-        List.of(
-            new Claim.Shard(false),
-            new Claim.Key(call.databaseIndex(), command.output().target().key(), true));
+    // With its patterns the step would need the whole shard, from which a cache could not evict.
+    Bytes target = command.output().target().key();
+    Call store =
+        Planner.parse(Composition.command("sort", target, Bytes.utf8("STORE"), target), call);
+    Chunking chunking = new Chunking(planner, store, command, limits);
+    List<Claim> claims = List.of(new Claim.Key(call.databaseIndex(), target, true));
     ChunkOperation begin = new ChunkOperation.Begin(chunking.run, chunking.chunkBytes);
     return new Plan.Round(
         List.of(new Plan.Part(chunking.builder, claims, step -> step.chunked(begin))),

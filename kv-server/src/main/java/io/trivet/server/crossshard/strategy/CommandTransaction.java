@@ -136,6 +136,7 @@ final class CommandTransaction implements BatchMember {
 
   @Override
   public void execute(Execution execution) {
+    escalation.beginAttempt();
     Attempt attempt = new Attempt(execution);
     if (hasScript) {
       scripts.beginAttempt(attempt::advance);

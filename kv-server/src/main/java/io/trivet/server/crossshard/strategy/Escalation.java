@@ -29,6 +29,11 @@ final class Escalation {
     return changes;
   }
 
+  /// A new attempt reads the same keys again.
+  void beginAttempt() {
+    patternKeys = 0;
+  }
+
   /// Counts keys that a SORT is about to read. Returns false if the request has too many to reserve
   /// them one by one.
   boolean addPatternKeys(int count) {

@@ -2,7 +2,10 @@ package io.trivet.server.crossshard.strategy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.crossshard.protocol.Claim;
 import io.trivet.server.crossshard.protocol.RequestMemory;
+import io.trivet.server.crossshard.protocol.Step;
+import io.trivet.server.crossshard.protocol.TransactionMessage;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.storage.keyspace.StagingBacklog;
@@ -353,6 +356,36 @@ final class ChunkingTest {
       assertThat(sort.text()).isEqualTo(":2");
       assertThat(rename.answer).isNull();
       cluster.settle();
+    }
+  }
+
+  /// A full cache could evict nothing from a reserved shard.
+  @Test
+  void aSortWithPatternsStagesItsResultWithoutReservingAShard() {
+    try (ThreeShards cluster = new ThreeShards()) {
+      for (ShardFixture shard : cluster.shards) {
+        shard.node.limits(ComparedServers.SMALL);
+      }
+      cluster.useChunks(4096);
+      cluster.local("RPUSH {a}ids" + repeat(0, 600, " %d"));
+      cluster.run(1, "MSET" + repeat(0, 600, " v%1$d %1$0100d"));
+      cluster.sent.clear();
+
+      assertThat(cluster.run(1, "SORT {a}ids BY nosort GET v* STORE {c}out").text())
+          .isEqualTo(":600");
+
+      List<Step> steps =
+          cluster.sent.stream()
+              .filter(TransactionMessage.Execute.class::isInstance)
+              .map(each -> ((TransactionMessage.Execute) each).step())
+              .toList();
+      assertThat(steps.size()).as("rounds of chunks").isGreaterThan(20);
+      assertThat(
+              steps.stream()
+                  .flatMap(step -> step.claims().stream())
+                  .filter(Claim.Shard.class::isInstance))
+          .isEmpty();
+      assertThat(cluster.local("LINDEX {c}out 599")).endsWith("0599");
     }
   }
 
