@@ -258,7 +258,7 @@ final class ClusterTransferTest {
         });
     KvCommand list = kv("transactions", cluster.address(2));
     Matcher row =
-        Pattern.compile("(?m)^(1-\\w+) +2 +shard 1 .* yes +\"(.*)\"").matcher(list.output());
+        Pattern.compile("(?m)^(1-\\w+) +2 +shard 1 .* yes +\"([^\"]*)\"").matcher(list.output());
     assertThat(list.exitCode()).isOne();
     assertThat(list.output()).contains("The shards [1] have no primary");
     assertThat(row.find()).as(list.output()).isTrue();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the shard's. Fewer than [#MAX_REQUESTS] wait, because a full batch starts at once.
 final class BatchQueue {
-  static final int MAX_REQUESTS = 64;
+  private static final int MAX_REQUESTS = 64;
 
   /// So many clients never wait for each other. Pops of the same keys would wait anyway.
   static final int MAX_IN_FLIGHT = 3;
@@ -34,11 +34,18 @@ final class BatchQueue {
   /// The transactions for which the next batch waits.
   final Set<CrossShardRequest> inFlight = new HashSet<>();
 
-  /// What the requests of a batch have in common. A read would wait for two fsyncs beside a write.
+  /// A read would wait for two fsyncs beside a write.
+  enum Access {
+    READ,
+    WRITE,
+    POP
+  }
+
+  /// What the requests of a batch have in common.
   ///
   /// @param pop the arguments of a pop from several keys; else empty
   /// @param database of such a pop
-  record Kind(Caller caller, boolean writes, List<Bytes> pop, int database) {
+  record Kind(Caller caller, Access access, List<Bytes> pop, int database) {
     /// Null for a request that is too large to share a transaction.
     static @Nullable Kind of(BatchMember member) {
       boolean writes = false;
@@ -54,14 +61,14 @@ final class BatchQueue {
       return first.spec().strategy() instanceof ShardStrategy.FirstReady
           ? new Kind(
               member.caller(),
-              true,
+              Access.POP,
               first.request().words(0, first.request().count()),
               first.databaseIndex())
-          : new Kind(member.caller(), writes, List.of(), 0);
+          : new Kind(member.caller(), writes ? Access.WRITE : Access.READ, List.of(), 0);
     }
 
     boolean isPop() {
-      return !pop.isEmpty();
+      return access == Access.POP;
     }
   }
 
@@ -75,18 +82,25 @@ final class BatchQueue {
         || (!waiting.isEmpty() && inFlight.size() < (kind.isPop() ? 1 : MAX_IN_FLIGHT));
   }
 
-  /// Removes the oldest request, and those behind it that can share its transaction.
-  List<BatchMember> takeBatch() {
-    List<BatchMember> batch = new ArrayList<>(List.of(waiting.removeFirst()));
+  /// Removes the oldest request, and those behind it that fit in its transaction.
+  ///
+  /// @param alone gets those that may not follow an earlier member; they would hold up the queue
+  List<BatchMember> takeBatch(List<BatchMember> alone) {
+    if (waiting.size() == 1) {
+      return List.of(waiting.removeFirst());
+    }
+    List<BatchMember> batch = new ArrayList<>();
     WaiterOrder waiters = new WaiterOrder();
-    long bytes = bytes(batch.getFirst());
-    while (!waiting.isEmpty() && batch.size() < MAX_REQUESTS) {
-      batch.getLast().calls().forEach(call -> waiters.add(call.spec(), call.request()));
-      bytes += bytes(waiting.getFirst());
-      if (bytes > MAX_BATCH_BYTES || !admits(waiters, waiting.getFirst())) {
-        break;
+    long bytes = 0;
+    while (!waiting.isEmpty() && bytes + bytes(waiting.getFirst()) <= MAX_BATCH_BYTES) {
+      BatchMember next = waiting.removeFirst();
+      if (admits(waiters, next)) {
+        batch.add(next);
+        bytes += bytes(next);
+        next.calls().forEach(call -> waiters.add(call.spec(), call.request()));
+      } else {
+        alone.add(next);
       }
-      batch.add(waiting.removeFirst());
     }
     return batch;
   }

@@ -4,6 +4,8 @@ import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.server.crossshard.protocol.CrossShardRequest;
 import io.trivet.server.crossshard.protocol.Outcome;
 import io.trivet.server.crossshard.protocol.ShardTransactions;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 /// flight, later ones collect in a [BatchQueue].
 ///
 /// One client's reserved key or missing shard must not hold up the others. So a batch that is slow
-/// is cancelled, and after any failure all requests run alone for a while.
+/// is cancelled, and after any failure similar requests run alone for a while.
 ///
 /// Threads: the shard's. Invariants: a request that waits has a transaction ahead of it, whose end
 /// starts it; so the end of the epoch ends all.
@@ -41,20 +43,19 @@ final class GroupCommit {
   /// The members of running batches, unless they were cancelled.
   private final Map<CrossShardRequest, SharedTransaction> batched = new HashMap<>();
 
-  private long suspendedUntilNs;
+  private final Map<BatchQueue.Access, Long> suspendedAtNs = new EnumMap<>(BatchQueue.Access.class);
   private boolean isTickScheduled;
 
   GroupCommit(ShardTransactions transactions, AgentScheduler scheduler, HomeShard home) {
     this.transactions = transactions;
     this.scheduler = scheduler;
     this.home = home;
-    this.suspendedUntilNs = scheduler.nowNs();
   }
 
   /// Like [ShardTransactions#submit]. The request must report its end to [#ended].
   void submit(BatchMember request) {
-    BatchQueue.Kind kind = isSuspended() ? null : BatchQueue.Kind.of(request);
-    if (kind == null) {
+    BatchQueue.Kind kind = BatchQueue.Kind.of(request);
+    if (kind == null || isSuspended(kind)) {
       transactions.submit(request);
       return;
     }
@@ -67,7 +68,9 @@ final class GroupCommit {
   /// A transaction may end within the call that starts it.
   private void advance(BatchQueue queue) {
     while (queue.isReady()) {
-      start(queue, queue.takeBatch());
+      List<BatchMember> alone = new ArrayList<>();
+      start(queue, queue.takeBatch(alone));
+      alone.forEach(this::startAlone);
     }
     if (queue.waiting.isEmpty() && queue.inFlight.isEmpty()) {
       queues.remove(queue.kind, queue);
@@ -76,19 +79,25 @@ final class GroupCommit {
   }
 
   private void start(BatchQueue queue, List<BatchMember> members) {
-    members.forEach(queued::remove);
-    if (isSuspended()) {
-      members.forEach(transactions::submit);
+    if (isSuspended(queue.kind)) {
+      members.forEach(this::startAlone);
       return;
     }
-    CrossShardRequest transaction = members.size() == 1 ? members.getFirst() : share(members);
+    members.forEach(queued::remove);
+    CrossShardRequest transaction =
+        members.size() == 1 ? members.getFirst() : share(members, queue.kind);
     queue.inFlight.add(transaction);
     started.put(transaction, new Started(queue, scheduler.nowNs()));
     transactions.submit(transaction);
   }
 
-  private SharedTransaction share(List<BatchMember> members) {
-    SharedTransaction batch = new SharedTransaction(members, home, this);
+  private void startAlone(BatchMember request) {
+    queued.remove(request);
+    transactions.submit(request);
+  }
+
+  private SharedTransaction share(List<BatchMember> members, BatchQueue.Kind kind) {
+    SharedTransaction batch = new SharedTransaction(members, kind.access(), home, this);
     members.forEach(member -> batched.put(member, batch));
     return batch;
   }
@@ -129,12 +138,14 @@ final class GroupCommit {
   }
 
   /// A batch has failed, and the next would probably fail too.
-  void suspend() {
-    suspendedUntilNs = scheduler.nowNs() + TimeUnit.MILLISECONDS.toNanos(SUSPENSION_MS);
+  void suspend(BatchQueue.Access access) {
+    suspendedAtNs.put(access, scheduler.nowNs());
   }
 
-  private boolean isSuspended() {
-    return scheduler.nowNs() - suspendedUntilNs < 0;
+  private boolean isSuspended(BatchQueue.Kind kind) {
+    Long sinceNs = suspendedAtNs.get(kind.access());
+    return sinceNs != null
+        && scheduler.nowNs() - sinceNs < TimeUnit.MILLISECONDS.toNanos(SUSPENSION_MS);
   }
 
   private void scheduleTick() {

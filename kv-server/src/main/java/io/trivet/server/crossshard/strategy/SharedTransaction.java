@@ -23,17 +23,24 @@ import java.util.List;
 /// Threads: the shard's. Invariants: if an attempt commits, exactly the members in `executed` have
 /// had an effect.
 final class SharedTransaction implements CrossShardRequest {
+  /// The receipts are recorded at once, and must fit in the backlog of the `ReceiptLog`.
+  private static final long MAX_WRITE_REPLY_BYTES = 256 << 10;
+
   private final List<BatchMember> members;
+  private final BatchQueue.Access access;
   private final HomeShard home;
   private final GroupCommit owner;
   private final RequestMemory.Lease results;
   private final List<BatchMember> executed = new ArrayList<>();
+  private long replyBytes;
   private boolean isDecided;
   private boolean isRolledBack;
 
   /// @param members at least two, of one [BatchQueue]
-  SharedTransaction(List<BatchMember> members, HomeShard home, GroupCommit owner) {
+  SharedTransaction(
+      List<BatchMember> members, BatchQueue.Access access, HomeShard home, GroupCommit owner) {
     this.members = members;
+    this.access = access;
     this.home = home;
     this.owner = owner;
     this.results = members.getFirst().resultMemory().another();
@@ -127,7 +134,8 @@ final class SharedTransaction implements CrossShardRequest {
     }
     member.executed(replies);
     executed.add(member);
-    return true;
+    replyBytes += bytes;
+    return access == BatchQueue.Access.READ || replyBytes <= MAX_WRITE_REPLY_BYTES;
   }
 
   private void rollBack(Execution execution) {
@@ -141,7 +149,14 @@ final class SharedTransaction implements CrossShardRequest {
     if (!isDecided) {
       executed.forEach(BatchMember::abandoned);
       executed.clear();
+      replyBytes = 0;
     }
+  }
+
+  /// Alone, most members would need neither that memory nor that key.
+  @Override
+  public void awaitsRetry() {
+    owner.cancel(this);
   }
 
   @Override
@@ -170,7 +185,7 @@ final class SharedTransaction implements CrossShardRequest {
   public void ended(Outcome outcome) {
     results.release();
     if (isRolledBack || !(outcome instanceof Outcome.Completed)) {
-      owner.suspend();
+      owner.suspend(access);
     }
     for (BatchMember member : members) {
       if (executed.contains(member)) {

@@ -18,7 +18,7 @@ public final class WaiterOrder {
 
   /// A command has joined the batch.
   public void add(CommandSpec spec, Request request) {
-    if (spec.mayWrite() && maySignal(spec)) {
+    if (spec.mayWrite() && (maySignal(spec) || spec.databaseWord(request) >= 0)) {
       spec.keys(request, bits -> KeyFlag.writes(bits) && !takes(bits))
           .forEach(key -> signalled.put(key, spec));
     }

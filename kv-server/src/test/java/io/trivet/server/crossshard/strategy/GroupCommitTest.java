@@ -143,6 +143,45 @@ final class GroupCommitTest {
   }
 
   @Test
+  void requestsThatCannotShareAHotKeyDoNotQueueAheadOfOthers() {
+    List<Started> hot =
+        Stream.generate(() -> exec("SET {b} 1", "LPUSH {a} x", "LTRIM {a} 0 9")).limit(40).toList();
+    deliverUntilAnswered(start("MSET {b}other 1 {c}other 1"));
+
+    assertThat(hot).filteredOn(each -> each.answer == null).hasSizeGreaterThan(30);
+    cluster.settle();
+    assertThat(hot).extracting(Started::text).allMatch(text -> text.endsWith("+OK"));
+  }
+
+  @Test
+  void aBlockedClientGetsAMovedListBeforeAMemberInItsDatabase() {
+    NodeClient blocked = cluster.shard(3).node.connect();
+    blocked.ask("SELECT", "1");
+    blocked.send("BLPOP", "{a}", "0");
+    cluster.local("RPUSH {a} job");
+    occupy("MSET {b}%d x {c}%<d x");
+    exec("SET {b} 1", "MOVE {a} 1");
+    cluster.start(1, cluster.exec(1, List.of(Request.of("LPOP", "{a}")), List.of()));
+    cluster.settle();
+
+    assertThat(blocked.take()).contains("job");
+  }
+
+  @Test
+  void popsWhoseReceiptsWouldOverflowRunAloneWhileWritesStillShare() {
+    cluster.local("RPUSH {c}" + (" " + "x".repeat(12 << 10)).repeat(30));
+    List<Started> pops = Stream.generate(() -> start(POP)).limit(30).toList();
+    cluster.settle();
+    assertThat(pops).allMatch(pop -> pop.text().startsWith("{c} x"));
+    assertThat(prepares(2)).isGreaterThanOrEqualTo(30);
+
+    occupy("MSET {b}%d x {c}%<d x");
+    occupy("MSET {b}x%d x {a}%<d x");
+    cluster.settle();
+    assertThat(prepares(3)).isOne();
+  }
+
+  @Test
   void anUnavailableShardAffectsOnlyTheMembersThatNeedIt() {
     cluster.shard(3).transactions.drain(true);
     occupy("MSET {b}%d x {c}%<d x");
