@@ -91,4 +91,10 @@ public enum CommandFlag {
   public String wireName() {
     return wireName;
   }
+
+  /// Its bit in a set of flags.
+  @SuppressWarnings("EnumOrdinal") // never stored or sent
+  long bit() {
+    return 1L << ordinal();
+  }
 }

@@ -54,7 +54,7 @@ public final class CommandSpec {
   private final Routing routing;
   private final Set<CommandFlag> flags;
 
-  /// The flags by ordinal. Each request tests about ten, and a [Set] checks the type each time.
+  /// The flags as bits. Each request tests about ten, and a [Set] checks the type each time.
   private final long flagBits;
 
   private final boolean isSingleKey;
@@ -78,7 +78,7 @@ public final class CommandSpec {
     this.arity = declaration.hasFreeWords() ? -Math.abs(least) : least;
     this.keys = DeclaredKeys.of(scope, nameWords);
     this.flags = declaration.derivedFlags(keys.areMovable() || declaration.unnamedKeys() != null);
-    this.flagBits = flags.stream().mapToLong(flag -> 1L << flag.ordinal()).sum();
+    this.flagBits = flags.stream().mapToLong(CommandFlag::bit).sum();
     this.categories = declaration.derivedCategories(isContainer());
     this.routing =
         Objects.requireNonNullElse(declaration.routing(), Routing.derived(handler, hasKeys()))
@@ -183,7 +183,7 @@ public final class CommandSpec {
 
   /// Whether it has a flag.
   public boolean has(CommandFlag flag) {
-    return (flagBits & (1L << flag.ordinal())) != 0;
+    return (flagBits & flag.bit()) != 0;
   }
 
   /// Whether it writes, or runs a script that may.
