@@ -23,8 +23,10 @@ final class UnwritableMapTest {
       nodes.create();
 
       Path copy = nodes.directory(2).resolve("map.copy");
-      Files.delete(copy);
-      Files.createDirectory(copy);
+      for (int attempt = 0; !copy.toFile().mkdir(); attempt++) {
+        assertThat(attempt).isLessThan(10);
+        Files.delete(copy); // the node may store a newer map at any time
+      }
       nodes.served(1, "ACL", "SETUSER", "app", "on", "nopass");
       assertThat(nodes.awaitExit(2)).as(nodes.log(2)).isEqualTo(EXIT_IO_ERROR);
       Files.delete(copy);
