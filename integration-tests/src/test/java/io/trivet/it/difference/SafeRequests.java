@@ -12,7 +12,8 @@ final class SafeRequests {
 
   private static final Pattern SHORT_TIME = Pattern.compile("[1-9]\\d{0,5}");
   private static final Pattern TIME_OPTION = Pattern.compile("(?i)EX|PX|CLAIM|IDLE");
-  private static final Pattern TIME_SECOND = Pattern.compile("(?i)P?SETEX|H?P?EXPIRE|RESTORE");
+  private static final Pattern TIME_SECOND =
+      Pattern.compile("(?i)P?SETEX|H?P?EXPIRE|RESTORE(-ASKING)?");
   private static final Pattern TIME_FOURTH = Pattern.compile("(?i)X(AUTO)?CLAIM");
   private static final Pattern DIGEST_OPTION = Pattern.compile("(?i)IFD(EQ|NE)");
 
