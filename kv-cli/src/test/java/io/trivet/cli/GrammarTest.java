@@ -180,6 +180,7 @@ final class GrammarTest {
         "cluster status ops:sesame@127.0.0.1:1",
         "cluster colocate redis://:sesame@127.0.0.1:1 app: -p 1",
         "cluster colocate 127.0.0.1:1 app: -p 1",
+        "cluster colocate redis://:sesame@127.0.0.1:1 app: --remove -p 1",
         "cluster status -h redis://:sesame@127.0.0.1",
         "cluster status -p redis://:sesame@127.0.0.1",
         "cluster status -u redis://:sesame@127.0.0.1:1 -p 1",

@@ -64,10 +64,7 @@ final class ClusterColocate implements Callable<Integer> {
     if (isRemoval && patterns.isEmpty()) {
       throw options.misuse("--remove needs an address and a pattern");
     }
-    if (!isRemoval
-        && !hasAddress
-        && !patterns.isEmpty()
-        && ADDRESS.matcher(patterns.getFirst()).matches()) {
+    if (!hasAddress && !patterns.isEmpty() && ADDRESS.matcher(patterns.getFirst()).matches()) {
       throw options.misuse(
           "an option already names the cluster; leave out the address, or end the pattern with *");
     }
