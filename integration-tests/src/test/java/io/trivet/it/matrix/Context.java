@@ -23,6 +23,8 @@ enum Context {
   /// Stands for the nil with which EXEC reports a changed key.
   static final WireReply WATCH_FAILED = new WireReply.Leaf('-', "WATCHFAILED EXEC returned nil");
 
+  private static final int MAX_SHARED_KEYS = 32;
+
   /// Runs the calls in ARGV, each preceded by its length.
   private static final String BODY =
       """
@@ -62,9 +64,25 @@ enum Context {
         }
       }
       case MULTI, WATCH -> replies.addAll(unpack(transaction(client, calls), calls));
-      case SCRIPT -> replies.addAll(unpack(client.call(script("EVAL", BODY, calls)), calls));
-      case FUNCTION -> replies.addAll(unpack(client.call(script("FCALL", "run", calls)), calls));
+      case SCRIPT -> replies.addAll(unpack(eval(client, calls), calls));
+      case FUNCTION ->
+          replies.addAll(
+              unpack(client.call(script("FCALL", "run", Call.keysOf(calls), calls)), calls));
     }
+  }
+
+  /// Most scripts declare only their last key, and find the rest as they run. A third of those with
+  /// few keys declare all, under a text that home knows as small, and so start in a shared
+  /// transaction (ADR 0133).
+  private static WireReply eval(ClientConnection client, List<Call> calls) throws IOException {
+    List<String> keys = Call.keysOf(calls);
+    int hash = keys.hashCode() + calls.getFirst().arguments().getFirst().hashCode();
+    if (keys.size() > MAX_SHARED_KEYS || hash % 3 != 0) {
+      return client.call(script("EVAL", BODY, List.of(keys.getLast()), calls));
+    }
+    String text = BODY + "-- " + hash;
+    var _ = client.call(script("EVAL", text, List.of("{a}unused", "{b}unused"), List.of()));
+    return client.call(script("EVAL", text, keys, calls));
   }
 
   private WireReply transaction(ClientConnection client, List<Call> calls) throws IOException {
@@ -85,11 +103,8 @@ enum Context {
         .orElse(result.isNil() ? WATCH_FAILED : result);
   }
 
-  /// A function declares all its keys. A script declares only the last, and finds the rest as it
-  /// runs.
-  private List<String> script(String command, String code, List<Call> calls) {
-    List<String> keys = Call.keysOf(calls);
-    List<String> declared = this == FUNCTION ? keys : List.of(keys.getLast());
+  private static List<String> script(
+      String command, String code, List<String> declared, List<Call> calls) {
     List<String> request = new ArrayList<>(List.of(command, code, "" + declared.size()));
     request.addAll(declared);
     for (Call call : calls) {

@@ -119,7 +119,8 @@ final class GroupRequests {
     List<String> keys = steps().map(group::key).distinct().limit(declared).toList();
     List<String> arguments =
         steps().flatMap(step -> Stream.of(group.key(step), element(step))).toList();
-    return eval(TXN_SCRIPT, keys, arguments);
+    // Under one text, the undeclared keys would keep both verbs from sharing transactions.
+    return eval(TXN_SCRIPT + "-- " + call.verb(), keys, arguments);
   }
 
   private Stream<String> steps() {

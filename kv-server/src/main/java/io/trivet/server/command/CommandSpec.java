@@ -332,6 +332,11 @@ public final class CommandSpec {
     return isSingleKey;
   }
 
+  /// Whether one message to each of its shards executes it, whatever the data are.
+  public boolean needsOneRound() {
+    return isSingleKey || strategy() == ShardStrategy.Plain.SPLIT;
+  }
+
   /// Whether each shard may execute a request for its own keys.
   public boolean isDivisible(Request request) {
     Argument condition = routing.condition();

@@ -30,6 +30,7 @@ public final class Scripts implements AutoCloseable {
   private final LongRun longRun;
   private final ScriptThreads threads;
   private final ReplyHints hints = new ReplyHints();
+  private final SharingHints sharing = new SharingHints();
   private final Set<RunningScript> acrossShards = ConcurrentHashMap.newKeySet();
   private final Clock clock;
   private final long startedNs;
@@ -87,6 +88,11 @@ public final class Scripts implements AutoCloseable {
   /// What those scripts expect their commands to answer.
   public ReplyHints hints() {
     return hints;
+  }
+
+  /// Which of them may share a transaction.
+  public SharingHints sharing() {
+    return sharing;
   }
 
   /// The scripts across shards that run now. Each adds and removes itself.

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// the attempt must restart.
 ///
 /// Threads: the script's. Invariants: in the pass whose result counts, the script has called
-/// exactly the commands that were executed, and has received their real replies.
+/// exactly the commands that were executed, apart from unused reads of the [ReadPrefetch], and has
+/// received their real replies.
 final class CallLog {
   /// A longer script stops predicting, so that its commands and replies need not be kept.
   private static final long MOST_BYTES = 4 << 20;
@@ -51,8 +52,12 @@ final class CallLog {
   static final class DivergedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    DivergedException() {
+    /// False if a prediction is to blame, and will not be made again.
+    final boolean mayRecur;
+
+    DivergedException(boolean mayRecur) {
       super("the script has diverged from its log", null, false, false);
+      this.mayRecur = mayRecur;
     }
   }
 
@@ -80,12 +85,14 @@ final class CallLog {
 
   private final Shards shards;
   private final ReplyHints hints;
+  private final ReadPrefetch prefetch;
   private final List<Entry> entries = new ArrayList<>();
   private final List<Entry> deferred = new ArrayList<>();
   private boolean isPredicting;
   private volatile boolean hasPredicted;
   private boolean hasSentLast;
   private long bytes;
+  private long prefetchedBytes;
   private long mostUnverified = FIRST_UNVERIFIED / 2;
 
   // Of the present pass:
@@ -97,6 +104,7 @@ final class CallLog {
   CallLog(Shards shards, ReplyHints hints, boolean mayPredict) {
     this.shards = shards;
     this.hints = hints;
+    this.prefetch = new ReadPrefetch(hints);
     this.isPredicting = mayPredict;
   }
 
@@ -115,7 +123,7 @@ final class CallLog {
 
   /// The heap that the logged commands and replies take.
   long bytes() {
-    return bytes;
+    return bytes + prefetchedBytes;
   }
 
   /// Whether the script has been given any predicted reply; from any thread.
@@ -134,7 +142,20 @@ final class CallLog {
       hints.record(site, reply);
       return reply;
     }
-    Entry entry = add(new Entry(command, site, hints.predict(site)));
+    if (prefetch.isRunningAhead()) {
+      return guess(command, site);
+    }
+    Reply prefetched = prefetch.take(command);
+    if (prefetched != null) {
+      answer(add(new Entry(command, site, null)), prefetched);
+      return prefetched;
+    }
+    Reply predicted = hints.predict(site);
+    if (predicted == null && prefetch.begin(command, site)) {
+      hasPredicted = true;
+      return guess(command, site);
+    }
+    Entry entry = add(new Entry(command, site, predicted));
     deferred.add(entry);
     if (entry.predicted != null) {
       hasPredicted = true;
@@ -145,12 +166,39 @@ final class CallLog {
     return Objects.requireNonNull(entry.reply);
   }
 
+  private Reply guess(Command command, ReplyHints.Site site) {
+    Reply guess = prefetch.guess(command, site);
+    if (guess == null) {
+      throw prefetchAndReplay();
+    }
+    return guess;
+  }
+
+  /// The reads follow the deferred commands, which the script has called before them.
+  private ReplayException prefetchAndReplay() {
+    List<Command> commands = new ArrayList<>(deferredCommands());
+    int firstRead = commands.size();
+    commands.addAll(prefetch.wanted());
+    List<Reply> replies = shards.execute(commands, false);
+    received(replies.subList(0, firstRead));
+    prefetch.fetched(replies.subList(firstRead, replies.size()));
+    prefetchedBytes = 0;
+    for (int i = firstRead; i < replies.size(); i++) {
+      prefetchedBytes +=
+          ENTRY_BYTES + commands.get(i).request().wordBytes() + ReplySize.bytes(replies.get(i));
+    }
+    return new ReplayException();
+  }
+
   /// The reply to any other command, such as PUBLISH or TIME, which only its first pass executes.
   Reply callOnce(Command command, Supplier<Reply> execution) {
     if (position < entries.size()) {
       return replay(command);
     }
     beforeNewCall();
+    if (prefetch.isRunningAhead()) {
+      throw prefetchAndReplay();
+    }
     Reply reply = execution.get();
     if (isPredicting) {
       answer(add(new Entry(command, null, null)), reply);
@@ -197,7 +245,11 @@ final class CallLog {
 
   /// The script has used some time. Verifies the predictions if they have been open for too long.
   void poll() {
-    if (bytes > MOST_BYTES && position == entries.size()) {
+    if (prefetch.isRunningAhead()) {
+      if (!prefetch.step()) {
+        throw prefetchAndReplay();
+      }
+    } else if (bytes > MOST_BYTES && position == entries.size()) {
       stopPredicting();
     } else if (unverified > 0 && ++unverified > mostUnverified) {
       verify(false);
@@ -212,6 +264,8 @@ final class CallLog {
       entries.clear();
       position = 0;
       bytes = 0;
+      prefetch.clear();
+      prefetchedBytes = 0;
     }
   }
 
@@ -224,6 +278,9 @@ final class CallLog {
   }
 
   private void verify(boolean isLast) {
+    if (prefetch.isRunningAhead()) {
+      throw prefetchAndReplay();
+    }
     send(isLast);
     if (isMisled) {
       throw new ReplayException();
@@ -236,15 +293,30 @@ final class CallLog {
       return;
     }
     hasSentLast = isLast;
-    List<Reply> replies =
-        shards.execute(deferred.stream().map(entry -> entry.command).toList(), isLast);
+    received(shards.execute(deferredCommands(), isLast));
+  }
+
+  private List<Command> deferredCommands() {
+    return deferred.stream().map(entry -> entry.command).toList();
+  }
+
+  /// Takes the replies to the last batch. If [Shards#execute] has ended the pass instead of
+  /// returning them, the script must then run again, unless it [#isComplete].
+  void received(List<Reply> replies) {
     for (int i = 0; i < replies.size(); i++) {
       Entry entry = deferred.get(i);
       answer(entry, replies.get(i));
-      hints.record(Objects.requireNonNull(entry.site), replies.get(i));
+      ReplyHints.Site site = Objects.requireNonNull(entry.site);
+      hints.record(site, replies.get(i));
+      prefetch.record(site, replies.get(i));
       isMisled |= entry.wasMispredicted();
     }
     deferred.clear();
+  }
+
+  /// Whether the script has returned, and the last batch has confirmed its predictions.
+  boolean isComplete() {
+    return hasSentLast && !isMisled;
   }
 
   /// Scripts mostly use a reply at once, so the last wrong prediction is taken for the cause. If it
@@ -258,7 +330,8 @@ final class CallLog {
             .orElse(null);
     if (cause != null && !(cause.reply instanceof Reply.Failure)) {
       hints.exclude(Objects.requireNonNull(cause.site));
+      return new DivergedException(false);
     }
-    return new DivergedException();
+    return new DivergedException(true);
   }
 }

@@ -5,24 +5,22 @@ import io.trivet.server.command.CallingScript;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.ScriptScope;
-import io.trivet.server.crossshard.strategy.ScriptRounds;
+import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.strategy.ScriptRounds.Command;
 import io.trivet.server.execute.CommandExecutor;
-import io.trivet.server.execute.ErrorReplies;
 import io.trivet.server.execute.ExecutionServices;
 import io.trivet.server.execute.Scratch;
 import io.trivet.server.execute.ScriptContext;
 import io.trivet.server.execute.ScriptRun;
 import io.trivet.server.reply.CommandError;
-import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.reply.ReplySize;
 import io.trivet.server.resp.Request;
 import io.trivet.server.script.Catalog;
 import io.trivet.server.script.Library;
 import io.trivet.server.script.ReplyHints;
 import io.trivet.server.script.RunningScript;
 import io.trivet.server.script.Script;
-import io.trivet.server.script.ScriptFlag;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.keyspace.NoRoomException;
@@ -34,15 +32,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One EVAL or FCALL in one attempt across shards (ADR 0098). Commands that use the keyspace become
 /// steps; the others run here, for the session.
 ///
-/// Threads: a script thread; [#abandon] from any.
+/// Threads: that of its [ScriptDriver]; [#abandon] from any.
 final class CrossShardScript implements ScriptScope, ScriptContext {
   /// A script that logs more than this makes its present pass the last.
   private static final int MOST_UNTOLD = 20_000;
@@ -51,22 +47,25 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
 
   private final CrossShardScripts owner;
   private final Session session;
-  private final ScriptRounds rounds;
   private final Call call;
-  private final ScriptBatches batches;
+  private final ScriptDriver driver;
   private final CallLog log;
-  private final KillSwitch killSwitch;
   private final long seed;
   private final RequestBudget.Account account;
   private final Scratch scratch = new Scratch();
   private final List<Runnable> untold = new ArrayList<>();
   private @Nullable Script script;
   private List<Bytes> keys = List.of();
+  private List<Bytes> arguments = List.of();
 
   /// The same keys, if the client tracks keys.
   private Set<Bytes> named = Set.of();
 
-  private boolean hasRound;
+  private ScriptFootprint footprint = new ScriptFootprint(List.of(), 0);
+
+  /// Of the latest pass; [Reply#NONE] until it has returned.
+  private Reply result = Reply.NONE;
+
   private long meteredBytes;
   private long untoldBytes;
 
@@ -76,68 +75,57 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   /// A function never gets predicted replies, because it could keep one in a local variable of its
   /// library.
   CrossShardScript(
-      CrossShardScripts owner, ScriptRounds rounds, Call call, boolean mayPredict, long seed) {
+      CrossShardScripts owner,
+      ScriptDriver driver,
+      AttemptId attempt,
+      Call call,
+      boolean mayPredict,
+      long seed) {
     this.seed = seed;
     this.account = owner.services.requestBudget().newAccount();
-    account.belongTo(rounds.attempt());
+    account.belongTo(attempt);
     this.owner = owner;
     this.session = owner.session;
-    this.rounds = rounds;
     this.call = call;
-    this.batches = new ScriptBatches(rounds, owner.shardThread);
+    this.driver = driver;
     this.log =
         new CallLog(
-            this::execute,
+            driver::execute,
             owner.server.scripts().hints(),
             mayPredict && !call.spec().has(CommandFlag.USES_LIBRARIES));
-    this.killSwitch = new KillSwitch(owner.server, call.request());
   }
 
-  /// Runs the call, and then at most one callback on the shard's thread.
-  void run(Consumer<Reply> done, Consumer<Reply> failed) {
-    try {
-      batches.onShardThread(outcome(done, failed));
-    } catch (CancellationException | RejectedExecutionException abandoned) {
-      // The request has moved on, or the node is stopping.
-    }
+  /// Runs the call, and returns its reply.
+  ///
+  /// @throws CallLog.DivergedException if the attempt must restart without predictions
+  Reply start() {
+    return metered(() -> CommandExecutor.executeScript(call, this));
   }
 
-  /// Runs the call, and returns what the shard's thread does next.
-  private Runnable outcome(Consumer<Reply> done, Consumer<Reply> failed) {
-    try {
-      Reply reply = replyOrError();
-      change(owner::restoreDatabase);
-      tellAll();
-      if (killSwitch.isKilled()) {
-        Reply error = reply instanceof Reply.Failure ? reply : Reply.error(ErrorText.SCRIPT_KILLED);
-        return () -> failed.accept(error);
-      }
-      return () -> done.accept(reply);
-    } catch (CancellationException | RejectedExecutionException abandoned) {
-      throw abandoned;
-    } catch (CallLog.DivergedException _) {
-      var _ = owner.stopPredicting();
-      return rounds::restart;
-    } catch (RuntimeException e) {
-      if (e instanceof NoRoomException need && need.isBudgetContended()) {
-        return rounds::restartWithMemory;
-      }
-      Reply error = ErrorReplies.reply(e, call.spec().name());
-      return owner.stopPredicting() ? rounds::restart : () -> failed.accept(error);
-    }
+  /// Continues after [ScriptDriver#execute] has ended a pass instead of returning these replies. It
+  /// does not look the script up again, which may have been flushed.
+  Reply resume(List<Reply> replies) {
+    log.received(replies);
+    return metered(log.isComplete() ? () -> result : this::runPasses);
   }
 
-  private Reply replyOrError() {
+  private Reply metered(Supplier<Reply> work) {
     RequestMeter.current().begin(this::charge);
     try {
-      return CommandExecutor.executeScript(call, this);
+      result = work.get();
     } catch (CommandError notAdmitted) {
-      return notAdmitted.reply();
+      result = notAdmitted.reply();
     } finally {
-      killSwitch.disarm();
       RequestMeter.current().end();
       account.hold(0);
     }
+    change(owner::restoreDatabase);
+    return result;
+  }
+
+  /// Whether the present pass may share a transaction, so far.
+  boolean isSmall() {
+    return footprint.isSmall(log.bytes() + session.publishedBytes() + ReplySize.bytes(result));
   }
 
   /// Charges Lua, its reply, the calls that are kept, and the messages that wait for the commit.
@@ -151,18 +139,25 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   }
 
   @Override
-  public Reply run(Script found, List<Bytes> declared, List<Bytes> arguments) {
+  public Reply run(Script found, List<Bytes> declared, List<Bytes> given) {
     script = found;
     keys = declared;
+    arguments = given;
     named = owner.untracked == null ? Set.of() : Set.copyOf(declared);
-    killSwitch.arm(found);
+    driver.begin(found);
+    return runPasses();
+  }
+
+  private Reply runPasses() {
     while (true) {
       select(call.databaseIndex());
       untold.clear();
       untoldBytes = 0;
+      footprint = new ScriptFootprint(keys, services().clock().monotonicNs());
+      result = Reply.NONE;
       log.beginPass();
       try {
-        return pass(new RunningScript(found, call.request(), 0), arguments);
+        return pass(new RunningScript(Objects.requireNonNull(script), call.request(), 0));
       } catch (CallLog.ReplayException _) {
         // The next pass gets the real replies.
       }
@@ -171,42 +166,25 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
 
   /// The state of the server is judged anew in each pass. A pass that is refused must not commit
   /// the commands of an earlier one, so it is checked against the log like any other.
-  private Reply pass(RunningScript running, List<Bytes> arguments) {
-    Reply reply;
+  private Reply pass(RunningScript running) {
     try {
-      reply = ScriptRun.run(this, call, running, keys, arguments);
+      result = ScriptRun.run(this, call, running, keys, arguments);
     } catch (CommandError notAdmitted) {
-      reply = notAdmitted.reply();
+      result = notAdmitted.reply();
     }
-    if (!killSwitch.isKilled()) {
+    if (!driver.isKilled()) {
       log.endPass();
     }
-    return reply;
-  }
-
-  private List<Reply> execute(List<Command> commands, boolean isLast) {
-    boolean allowsOom = Objects.requireNonNull(script).has(ScriptFlag.ALLOW_OOM);
-    return round(() -> batches.execute(commands, allowsOom, isLast));
+    return result;
   }
 
   @Override
   public long timeUs() {
+    footprint.exclude();
     if (timeUs == null) {
-      timeUs = round(() -> batches.readTime(keys, services().clock()::wallUs));
+      timeUs = driver.readTime(keys);
     }
     return timeUs;
-  }
-
-  /// The first round may queue behind other transactions. SCRIPT KILL is meant for those.
-  private <R> R round(Supplier<R> round) {
-    if (hasRound) {
-      return round.get();
-    }
-    killSwitch.disarm();
-    R result = round.get();
-    hasRound = true;
-    killSwitch.arm(Objects.requireNonNull(script));
-    return result;
   }
 
   /// Whether a predicted reply may have influenced the commands; from any thread.
@@ -216,13 +194,15 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
 
   /// The attempt will not complete. The script ends at its next call or poll.
   void abandon() {
-    batches.abandon();
+    driver.abandon();
   }
 
   @Override
   public Reply executeCalled(
       CommandSpec spec, Request request, CallingScript caller, long startedNs) {
     Command command = new Command(session.databaseIndex(), spec, request);
+    footprint.add(spec, request);
+    driver.poll();
     Reply reply;
     if (spec.usesKeyspace()) {
       UntrackedKeys untracked = owner.untracked;
@@ -235,7 +215,9 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
     } else {
       reply = log.callOnce(command, () -> executeHere(command, caller));
     }
-    long durationNs = services().clock().monotonicNs() - startedNs;
+    long endedNs = services().clock().monotonicNs();
+    long durationNs = endedNs - startedNs;
+    footprint.resume(endedNs);
     untoldBytes += request.wordBytes();
     charge(meteredBytes);
     boolean isFailed = reply instanceof Reply.Failure;
@@ -279,15 +261,16 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
     change(() -> session.select(database));
   }
 
-  /// The attempt enforces the time limit, and abandons the script.
   @Override
   public long checkTime() {
-    batches.requireWanted();
+    long nowNs = services().clock().monotonicNs();
+    footprint.addCheck(nowNs);
+    driver.poll();
     if (untold.size() > MOST_UNTOLD) {
       log.stopPredicting();
     }
     log.poll();
-    return services().clock().monotonicNs();
+    return nowNs;
   }
 
   @Override
@@ -297,19 +280,20 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
 
   @Override
   public boolean isKilled() {
-    return killSwitch.isKilled();
+    return driver.isKilled();
   }
 
   @Override
   public void tell(Runnable telling) {
     untold.add(telling);
     untoldBytes += UNTOLD_BYTES;
-    if (!log.isPredicting() && hasRound) {
+    if (!log.isPredicting() && driver.hasRound()) {
       tellAll();
     }
   }
 
-  private void tellAll() {
+  /// Tells statistics and monitors what the present pass has done.
+  void tellAll() {
     untold.forEach(Runnable::run);
     untold.clear();
     untoldBytes = 0;
@@ -324,8 +308,7 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
 
   @Override
   public Catalog catalog() {
-    batches.reserveLibraries(call);
-    hasRound = true;
+    driver.reserveLibraries();
     return server().scripts().functions().lastSeen();
   }
 

@@ -1,8 +1,11 @@
 package io.trivet.server.crossshard.call;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.strategy.HomeScripts;
 import io.trivet.server.crossshard.strategy.ScriptRounds;
+import io.trivet.server.crossshard.strategy.SharedScript;
 import io.trivet.server.execute.ExecutionServices;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.script.ScriptThreads;
@@ -87,11 +90,38 @@ final class CrossShardScripts implements HomeScripts {
   public synchronized void start(
       ScriptRounds rounds, Call call, Consumer<Reply> done, Consumer<Reply> failed) {
     if (!hasEnded) {
+      BlockingDriver driver = new BlockingDriver(this, rounds, call);
+      long scriptSeed = Draws.derive(seed, scriptCount++);
       CrossShardScript script =
-          new CrossShardScript(this, rounds, call, mayPredict, Draws.derive(seed, scriptCount++));
+          new CrossShardScript(this, driver, rounds.attempt(), call, mayPredict, scriptSeed);
       running = script;
-      Objects.requireNonNull(lease).execute(() -> script.run(done, failed));
+      Objects.requireNonNull(lease).execute(() -> driver.run(script, done, failed));
     }
+  }
+
+  @Override
+  public @Nullable SharedScript shared(Call call) {
+    return mayShare(call) ? new ReplayingDriver(this, call) : null;
+  }
+
+  /// Whether the recent runs of a call's script were small; on any thread.
+  boolean mayShare(Call call) {
+    return !call.spec().has(CommandFlag.USES_LIBRARIES)
+        && server.scripts().sharing().mayShare(call.request().word(1));
+  }
+
+  /// Notes a run for [#mayShare]; on any thread.
+  void recordRun(Call call, boolean wasSmall) {
+    server.scripts().sharing().record(call.request().word(1), wasSmall);
+  }
+
+  /// Like [#start], without a thread; null if the request has ended.
+  synchronized @Nullable CrossShardScript startShared(
+      ScriptDriver driver, AttemptId attempt, Call call) {
+    if (!hasEnded) {
+      running = new CrossShardScript(this, driver, attempt, call, true, Draws.derive(seed, 0));
+    }
+    return running;
   }
 
   /// Runs a change of the session on a script's thread.

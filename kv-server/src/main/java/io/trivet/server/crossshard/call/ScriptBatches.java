@@ -65,7 +65,7 @@ final class ScriptBatches {
                 error -> end.complete(new Result(List.of(), error))));
     boolean isRefused = result.replies.contains(OUT_OF_MEMORY);
     if (isRefused && !isUnlimited && writes.length > 1) {
-      throw new CallLog.DivergedException(); // a write after the first may have been refused
+      throw new CallLog.DivergedException(true); // a write after the first may have been refused
     }
     hasWritten |= writes.length > 0 && !isRefused;
     return result.replies;

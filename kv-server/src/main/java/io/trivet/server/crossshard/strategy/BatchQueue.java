@@ -34,11 +34,28 @@ final class BatchQueue {
   /// The transactions for which the next batch waits.
   final Set<CrossShardRequest> inFlight = new HashSet<>();
 
-  /// A read would wait for two fsyncs beside a write.
+  /// A read would wait for two fsyncs beside a write, and a command for the rounds of a script.
   enum Access {
     READ,
     WRITE,
-    POP
+    POP,
+    READ_SCRIPT,
+    WRITE_SCRIPT;
+
+    static Access of(boolean writes, boolean isScript) {
+      if (isScript) {
+        return writes ? WRITE_SCRIPT : READ_SCRIPT;
+      }
+      return writes ? WRITE : READ;
+    }
+
+    boolean isScript() {
+      return this == READ_SCRIPT || this == WRITE_SCRIPT;
+    }
+
+    boolean onlyReads() {
+      return this == READ || this == READ_SCRIPT;
+    }
   }
 
   /// What the requests of a batch have in common.
@@ -64,7 +81,7 @@ final class BatchQueue {
               Access.POP,
               first.request().words(0, first.request().count()),
               first.databaseIndex())
-          : new Kind(member.caller(), writes ? Access.WRITE : Access.READ, List.of(), 0);
+          : new Kind(member.caller(), Access.of(writes, member.script() != null), List.of(), 0);
     }
 
     boolean isPop() {

@@ -44,6 +44,7 @@ final class CommandTransaction implements BatchMember {
   private final Escalation escalation = new Escalation();
   private final boolean isExec;
   private final boolean hasScript;
+  private final @Nullable SharedScript sharedScript;
   private Reply reply = Reply.NONE;
 
   CommandTransaction(
@@ -69,6 +70,7 @@ final class CommandTransaction implements BatchMember {
               List.of(new ReceivedRequest.Queued(single.spec(), single.request()));
         });
     this.hasScript = commands.stream().anyMatch(Command::isScript);
+    this.sharedScript = hasScript && !isExec ? scripts.shared(calls.getFirst()) : null;
   }
 
   private void parse(List<ReceivedRequest.Queued> queue) {
@@ -93,11 +95,12 @@ final class CommandTransaction implements BatchMember {
         && watches().isEmpty()
         && !calls.isEmpty()
         && calls.size() == commands.size()
-        && calls.stream().allMatch(CommandTransaction::needsOneRound);
+        && (sharedScript != null || calls.stream().allMatch(call -> call.spec().needsOneRound()));
   }
 
-  private static boolean needsOneRound(Call call) {
-    return call.spec().isSingleKey() || call.spec().strategy() == ShardStrategy.Plain.SPLIT;
+  @Override
+  public @Nullable SharedScript script() {
+    return sharedScript;
   }
 
   @Override

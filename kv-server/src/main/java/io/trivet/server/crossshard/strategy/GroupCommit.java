@@ -33,8 +33,9 @@ final class GroupCommit {
 
   private record Started(BatchQueue queue, long atNs) {}
 
+  final AgentScheduler scheduler;
+
   private final ShardTransactions transactions;
-  private final AgentScheduler scheduler;
   private final HomeShard home;
   private final Map<BatchQueue.Kind, BatchQueue> queues = new HashMap<>();
   private final Map<CrossShardRequest, Started> started = new LinkedHashMap<>();
@@ -84,8 +85,8 @@ final class GroupCommit {
       return;
     }
     members.forEach(queued::remove);
-    CrossShardRequest transaction =
-        members.size() == 1 ? members.getFirst() : share(members, queue.kind);
+    boolean isAlone = members.size() == 1 && !queue.kind.access().isScript();
+    CrossShardRequest transaction = isAlone ? members.getFirst() : share(members, queue.kind);
     queue.inFlight.add(transaction);
     started.put(transaction, new Started(queue, scheduler.nowNs()));
     transactions.submit(transaction);

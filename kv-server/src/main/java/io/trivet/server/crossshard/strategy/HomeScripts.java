@@ -3,6 +3,7 @@ package io.trivet.server.crossshard.strategy;
 import io.trivet.server.command.Call;
 import io.trivet.server.reply.Reply;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the scripts and functions of one request, through all its attempts (ADR 0098).
 ///
@@ -20,6 +21,11 @@ public interface HomeScripts {
   /// @param done gets the reply; the script's writes are kept even if that is an error
   /// @param failed gets the error of a script whose attempt must roll back
   void start(ScriptRounds rounds, Call call, Consumer<Reply> done, Consumer<Reply> failed);
+
+  /// The request's only call as a member of a batch; null if it must run alone.
+  default @Nullable SharedScript shared(Call call) {
+    return null;
+  }
 
   /// Later attempts use no predicted replies.
   ///

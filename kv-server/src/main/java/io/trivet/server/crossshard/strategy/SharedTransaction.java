@@ -15,6 +15,7 @@ import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One transaction that executes the requests of several clients, in their order (ADR 0132).
 ///
@@ -32,11 +33,12 @@ final class SharedTransaction implements CrossShardRequest {
   private final GroupCommit owner;
   private final RequestMemory.Lease results;
   private final List<BatchMember> executed = new ArrayList<>();
+  private @Nullable ScriptBatch scripts;
   private long replyBytes;
   private boolean isDecided;
   private boolean isRolledBack;
 
-  /// @param members at least two, of one [BatchQueue]
+  /// @param members of one [BatchQueue]; even a single script gains, because it needs no thread
   SharedTransaction(
       List<BatchMember> members, BatchQueue.Access access, HomeShard home, GroupCommit owner) {
     this.members = members;
@@ -46,10 +48,14 @@ final class SharedTransaction implements CrossShardRequest {
     this.results = members.getFirst().resultMemory().another();
   }
 
-  /// The steps claim all that they use.
+  /// The one round of other members claims all that they use.
   @Override
   public List<Claim> claims() {
-    return List.of();
+    List<Claim> claims = new ArrayList<>();
+    if (access.isScript()) {
+      members.forEach(member -> claims.addAll(member.claims()));
+    }
+    return claims;
   }
 
   @Override
@@ -71,6 +77,11 @@ final class SharedTransaction implements CrossShardRequest {
   public void execute(Execution execution) {
     CommandRounds rounds =
         new CommandRounds(execution, members.getFirst().caller(), home, new Escalation());
+    if (access.isScript()) {
+      scripts = new ScriptBatch(execution.id(), rounds, owner.scheduler, ownerOfScripts(execution));
+      scripts.run(members);
+      return;
+    }
     Call first = members.getFirst().calls().getFirst();
     if (first.spec().strategy() instanceof ShardStrategy.FirstReady(ValueType type)) {
       Plan pops = new FirstReady(rounds.planner(), first, type, members.size()).plan();
@@ -88,6 +99,25 @@ final class SharedTransaction implements CrossShardRequest {
       }
     }
     rounds.run(plans, true, replies -> replied(replies, execution), _ -> rollBack(execution));
+  }
+
+  private ScriptBatch.Owner ownerOfScripts(Execution execution) {
+    return new ScriptBatch.Owner() {
+      @Override
+      public boolean returned(BatchMember member, Reply reply) {
+        return deliver(member, List.of(reply));
+      }
+
+      @Override
+      public void commit() {
+        execution.commit();
+      }
+
+      @Override
+      public void rollBack() {
+        SharedTransaction.this.rollBack(execution);
+      }
+    };
   }
 
   /// A pop that has found its key empty must still try the later keys.
@@ -127,15 +157,18 @@ final class SharedTransaction implements CrossShardRequest {
     long bytes = 0;
     for (Reply reply : replies) {
       bytes += ReplySize.bytes(reply);
-      if (bytes > RequestBudget.SMALL_BYTES
-          || (reply instanceof Reply.Failure(String text) && text.startsWith("OOM "))) {
+      if (bytes > RequestBudget.SMALL_BYTES || isOutOfMemory(reply)) {
         return false;
       }
     }
     member.executed(replies);
     executed.add(member);
     replyBytes += bytes;
-    return access == BatchQueue.Access.READ || replyBytes <= MAX_WRITE_REPLY_BYTES;
+    return access.onlyReads() || replyBytes <= MAX_WRITE_REPLY_BYTES;
+  }
+
+  static boolean isOutOfMemory(Reply reply) {
+    return reply instanceof Reply.Failure(String text) && text.startsWith("OOM ");
   }
 
   private void rollBack(Execution execution) {
@@ -146,8 +179,11 @@ final class SharedTransaction implements CrossShardRequest {
 
   @Override
   public void abandoned() {
+    if (scripts != null) {
+      scripts.abandon();
+    }
     if (!isDecided) {
-      executed.forEach(BatchMember::abandoned);
+      (access.isScript() ? members : executed).forEach(BatchMember::abandoned);
       executed.clear();
       replyBytes = 0;
     }
@@ -189,6 +225,10 @@ final class SharedTransaction implements CrossShardRequest {
     }
     for (BatchMember member : members) {
       if (executed.contains(member)) {
+        SharedScript script = member.script();
+        if (script != null) {
+          script.report();
+        }
         member.ended(outcome);
       } else {
         owner.runAlone(member);

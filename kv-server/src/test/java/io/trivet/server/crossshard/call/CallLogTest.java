@@ -2,7 +2,6 @@ package io.trivet.server.crossshard.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.crossshard.strategy.ScriptRounds.Command;
 import io.trivet.server.node.AllCommands;
@@ -21,11 +20,14 @@ import org.junit.jupiter.api.Timeout;
 /// Scripts are Java functions here, and the shards are counters that INCRBY changes.
 @Timeout(30)
 final class CallLogTest {
-  private static final CommandSpec SPEC =
-      CommandTable.of(AllCommands.declared()).find(Request.of("incrby", "k", "1"));
+  private static final CommandTable COMMANDS = CommandTable.of(AllCommands.declared());
 
   private interface Calls {
     long add(String key, long amount);
+
+    long get(String key);
+
+    void flush();
 
     void publish(long message);
 
@@ -86,21 +88,47 @@ final class CallLogTest {
 
     private Reply execute(Command command) {
       Request request = command.request();
-      return Reply.integer(data.merge(request.word(1).toString(), request.int64(2), Long::sum));
+      return Reply.integer(
+          switch (command.spec().name()) {
+            case "get" -> data.getOrDefault(request.word(1).toString(), 0L);
+            case "incrby" -> data.merge(request.word(1).toString(), request.int64(2), Long::sum);
+            default -> {
+              data.clear();
+              yield 0L;
+            }
+          });
+    }
+
+    private static Command command(String... arguments) {
+      Request request = Request.of(arguments);
+      return new Command(0, COMMANDS.find(request), request);
+    }
+
+    private static long call(CallLog log, int key, String... arguments) {
+      ReplyHints.Site site = new ReplyHints.Site("sha", "user", arguments[0], key, 0);
+      return ((Reply.Int64) log.call(command(arguments), site)).value();
     }
 
     private Calls calls(CallLog log) {
       return new Calls() {
         @Override
         public long add(String key, long amount) {
-          Command command = new Command(0, SPEC, Request.of("incrby", key, "" + amount));
-          ReplyHints.Site site = new ReplyHints.Site("sha", "user", "incrby", key.charAt(0), 3);
-          return ((Reply.Int64) log.call(command, site)).value();
+          return call(log, key.charAt(0), "incrby", key, "" + amount);
+        }
+
+        @Override
+        public long get(String key) {
+          return call(log, key.charAt(0), "get", key);
+        }
+
+        @Override
+        public void flush() {
+          call(log, -1, "flushdb");
         }
 
         @Override
         public void publish(long message) {
-          Command command = new Command(0, SPEC, Request.of("publish", "c", "" + message));
+          Command command = command("publish", "c", "" + message);
           var _ = log.callOnce(command, () -> Reply.oneIf(published.add(message)));
         }
 
@@ -147,6 +175,91 @@ final class CallLogTest {
       }
       return result;
     };
+  }
+
+  @Test
+  void prefetchedReadsNeverChangeTheReplyTheDataOrTheMessages() {
+    int plainBatches = 0;
+    int prefetchingBatches = 0;
+    for (int seed = 0; seed < 60; seed++) {
+      ToLongFunction<Calls> script = randomLoop(seed);
+      Server plain = new Server(false);
+      Server predicting = new Server(true);
+      for (int run = 0; run < 4; run++) {
+        assertThat(predicting.run(script)).as("seed %d", seed).isEqualTo(plain.run(script));
+        assertThat(predicting.data).as("seed %d", seed).isEqualTo(plain.data);
+        assertThat(predicting.published).as("seed %d", seed).isEqualTo(plain.published);
+      }
+      plainBatches += plain.batches;
+      prefetchingBatches += predicting.batches;
+    }
+    assertThat(prefetchingBatches).isLessThan(plainBatches / 2);
+  }
+
+  /// Branches on many reads, and writes keys that it reads later.
+  private static ToLongFunction<Calls> randomLoop(int seed) {
+    return calls -> {
+      SplittableRandom random = new SplittableRandom(seed);
+      long sum = 0;
+      for (int i = 0; i < 200; i++) {
+        long value = calls.get("k" + random.nextInt(300));
+        String other = "k" + random.nextInt(300);
+        int action = random.nextInt(200);
+        sum = 3 * sum + value;
+        if (action < 40 && value % 2 == 0) {
+          calls.add(other, action + 1);
+        } else if (action < 50 && value % 2 == 1) {
+          sum += calls.get("k" + value % 300);
+        } else if (action == 50) {
+          calls.publish(value);
+        } else if (action == 51 && value % 2 == 1) {
+          calls.flush();
+        }
+      }
+      return sum;
+    };
+  }
+
+  @Test
+  void aLoopThatBranchesOnEachReadNeedsFewBatches() {
+    ToLongFunction<Calls> purge =
+        calls -> {
+          long purged = 0;
+          for (int i = 0; i < 2_000; i++) {
+            if (calls.get("k" + i) == 1) {
+              purged += calls.add("k" + i, -1) + 1;
+            }
+          }
+          return purged;
+        };
+    Server server = new Server(true);
+    for (int run = 0; run < 2; run++) {
+      for (int i = 0; i < 2_000; i += 2) {
+        server.data.put("k" + i, 1L);
+      }
+      assertThat(server.run(purge)).isEqualTo(1_000);
+    }
+    assertThat(server.batches).isLessThan(ReadPrefetch.MIN_WAITS + 10);
+  }
+
+  @Test
+  void aScriptThatFollowsPointersRunsAheadOnlyAFewTimes() {
+    Server server = new Server(true);
+    for (long i = 0; i < 2_000; i++) {
+      server.data.put("k" + i, i + 1);
+    }
+    ToLongFunction<Calls> follow =
+        calls -> {
+          long last = 0;
+          for (long next = calls.get("k0"); next != 0; next = calls.get("k" + next)) {
+            last = next;
+          }
+          return last;
+        };
+    server.run(follow);
+
+    assertThat(server.run(follow)).isEqualTo(2_000);
+    assertThat(server.passes).isEqualTo(ReadPrefetch.MAX_RUNS + 1);
   }
 
   @Test
