@@ -52,7 +52,7 @@ final class CallLog {
   static final class DivergedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /// False if a prediction is to blame, and will not be made again.
+    /// False if a wrong prediction is to blame.
     final boolean mayRecur;
 
     DivergedException(boolean mayRecur) {
@@ -330,8 +330,7 @@ final class CallLog {
             .orElse(null);
     if (cause != null && !(cause.reply instanceof Reply.Failure)) {
       hints.exclude(Objects.requireNonNull(cause.site));
-      return new DivergedException(false);
     }
-    return new DivergedException(true);
+    return new DivergedException(cause == null);
   }
 }

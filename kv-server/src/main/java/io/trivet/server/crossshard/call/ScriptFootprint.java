@@ -1,5 +1,6 @@
 package io.trivet.server.crossshard.call;
 
+import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.value.Bytes;
@@ -51,10 +52,14 @@ final class ScriptFootprint {
 
   /// Counts a call.
   void add(CommandSpec spec, Request request) {
-    isExcluded |= ++calls > MAX_CALLS;
-    if (!isExcluded && spec.usesKeyspace()) {
-      isExcluded = !spec.needsOneRound() || !declared.containsAll(spec.keys(request, _ -> true));
-    }
+    isExcluded = isExcluded || ++calls > MAX_CALLS || !isSimple(spec, request);
+  }
+
+  /// A command without data runs on the event loop, so it must be quick.
+  private boolean isSimple(CommandSpec spec, Request request) {
+    return spec.usesKeyspace()
+        ? spec.needsOneRound() && declared.containsAll(spec.keys(request, _ -> true))
+        : spec.has(CommandFlag.FAST);
   }
 
   /// The script cannot share for another reason.

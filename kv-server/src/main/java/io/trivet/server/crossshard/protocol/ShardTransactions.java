@@ -84,7 +84,9 @@ public final class ShardTransactions {
   /// Runs a request with this shard as its home.
   public void submit(CrossShardRequest request) {
     if (context.isClosed()) {
-      request.ended(new Outcome.NotPrimary());
+      Outcome outcome = new Outcome.NotPrimary();
+      context.environment.monitor().countEnd(outcome, request.claimsByRequest(List.of()).size());
+      request.ended(outcome);
     } else {
       handle(() -> coordinator.submit(request));
     }

@@ -169,7 +169,7 @@ final class GroupCommit {
       return;
     }
     stopWaitingFor(transaction, start.queue());
-    if (!(transaction instanceof SharedTransaction)) {
+    if (!(transaction instanceof SharedTransaction batch && batch.hasSeveralMembers())) {
       started.remove(transaction);
     } else if (ageMs >= MAX_BATCH_MS) {
       started.remove(transaction);

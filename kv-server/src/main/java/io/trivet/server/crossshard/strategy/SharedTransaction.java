@@ -48,6 +48,11 @@ final class SharedTransaction implements CrossShardRequest {
     this.results = members.getFirst().resultMemory().another();
   }
 
+  /// A single script delays no other member, so it needs no time limit and suspends nothing.
+  boolean hasSeveralMembers() {
+    return members.size() > 1;
+  }
+
   /// The one round of other members claims all that they use.
   @Override
   public List<Claim> claims() {
@@ -220,7 +225,7 @@ final class SharedTransaction implements CrossShardRequest {
   @Override
   public void ended(Outcome outcome) {
     results.release();
-    if (isRolledBack || !(outcome instanceof Outcome.Completed)) {
+    if (hasSeveralMembers() && (isRolledBack || !(outcome instanceof Outcome.Completed))) {
       owner.suspend(access);
     }
     for (BatchMember member : members) {

@@ -221,6 +221,7 @@ final class GroupCommitTest {
     assertThat(pops.get(1).text()).startsWith("-INDOUBT");
     assertThat(pops.get(2).answer).isInstanceOf(Answer.Reroute.class);
     assertThat(queued.answer).isInstanceOf(Answer.Reroute.class);
+    assertThat(cluster.shard(1).monitor.ended(TransactionMonitor.Result.REROUTED)).isEqualTo(2);
   }
 
   /// Starts so many requests that the next of their kind must wait.

@@ -127,6 +127,7 @@ final class ScriptBatchTest {
         "redis.call('incr', '{c}undeclared')",
         "redis.call('time')",
         "redis.call('dbsize')",
+        "redis.call('pubsub', 'channels')",
         "redis.call('copy', KEYS[2], KEYS[1], 'replace')",
         "for i = 1, 1000000 do end",
         "for i = 1, 40 do redis.call('exists', KEYS[1]) end",
@@ -157,6 +158,32 @@ final class ScriptBatchTest {
 
     assertThat(await(List.of(started)).getFirst().text()).isEqualTo("+OK");
     assertThat(hints.mayShare(Bytes.utf8(script))).isFalse();
+  }
+
+  @Test
+  void aScriptThatRunsAloneKeepsWaitingForASlowShard() {
+    learn(TRANSFER);
+    cluster.shard(3).isDurable = false;
+
+    eval(TRANSFER, "{b}", "{a}");
+    cluster.pass(2 * GroupCommit.MAX_BATCH_MS);
+
+    assertThat(cluster.sent).noneMatch(TransactionMessage.Abort.class::isInstance);
+  }
+
+  @Test
+  void anErrorOfOneCallDoesNotStopItsScriptFromSharing() {
+    learn(TRANSFER);
+    cluster.local("SET {b} text");
+
+    assertThat(await(repeat(1, TRANSFER)).getFirst().text()).startsWith("-ERR value is not an");
+    occupy();
+    List<Started> later = List.of(eval(TRANSFER, "{b}1", "{a}"), eval(TRANSFER, "{b}2", "{a}2"));
+    cluster.sent.clear();
+    cluster.settle();
+
+    assertThat(later).extracting(Started::text).containsOnly(":1");
+    assertThat(prepares()).isOne();
   }
 
   @Test
