@@ -17,7 +17,7 @@ public final class SharingHints {
 
   private final Map<Integer, Integer> missingRuns = new ConcurrentHashMap<>();
 
-  /// @param script the first argument of EVAL or EVALSHA
+  /// Takes the first argument of EVAL or EVALSHA.
   public boolean mayShare(Bytes script) {
     return missingRuns.getOrDefault(script.hashCode(), 1) == 0;
   }
