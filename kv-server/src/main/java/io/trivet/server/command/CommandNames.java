@@ -97,10 +97,13 @@ final class CommandNames {
       long last = Octets.intAt(heap, at + length - Integer.BYTES);
       return last << Integer.SIZE | Integer.toUnsignedLong(Octets.intAt(heap, at)) | SMALL;
     }
-    long bytes = 0;
-    for (int i = 0; i < length; i++) {
-      bytes = bytes << Byte.SIZE | (Octets.at(heap, at + i) & 0xFF);
+    if (length == 0) {
+      return SMALL;
     }
+    long bytes = // without a loop, whose setup would cost GET and SET more than these reads
+        (Octets.at(heap, at) & 0xFF) << 16
+            | (Octets.at(heap, at + length / 2) & 0xFF) << 8
+            | (Octets.at(heap, at + length - 1) & 0xFF);
     return bytes | SMALL;
   }
 

@@ -44,9 +44,14 @@ public final class Slot {
   private static int ofAny(long address, int length) {
     int open = indexOf('{', address, 0, length);
     int close = open < 0 ? open : indexOf('}', address, open + 1, length);
-    return close > open + 1
-        ? crc(address + open + 1, close - open - 1) & (COUNT - 1)
-        : crc(address, length) & (COUNT - 1);
+    int tagBytes = close - open - 1;
+    if (tagBytes <= 0) {
+      return crc(address, length) & (COUNT - 1);
+    }
+    long tag = address + open + 1;
+    boolean isOneWord = tagBytes <= Long.BYTES && length - open > Long.BYTES;
+    return (isOneWord ? nextEight(0, head(Native.getLong(tag), tagBytes)) : crc(tag, tagBytes))
+        & (COUNT - 1);
   }
 
   /// The slot of a key on the heap.
@@ -134,13 +139,26 @@ public final class Slot {
     return sum;
   }
 
-  /// Braces become zeros, and only a zero gets its top bit from taking one away.
   private static boolean hasBrace(long word) {
-    long bytes = word ^ ('{' * EACH_BYTE);
-    return ((bytes - EACH_BYTE) & ~bytes & (EACH_BYTE << 7)) != 0;
+    return matches('{', word) != 0;
   }
 
+  /// The lowest set bit, if any, is in the first byte that equals `wanted`. Such bytes become
+  /// zeros, and only a zero gets its top bit from taking one away.
+  private static long matches(char wanted, long word) {
+    long bytes = word ^ (wanted * EACH_BYTE);
+    return (bytes - EACH_BYTE) & ~bytes & (EACH_BYTE << 7);
+  }
+
+  /// Most hash tags are short, and at the start of their key. One word then finds each brace,
+  /// without the setup of a compiled loop.
   private static int indexOf(char wanted, long address, int from, int to) {
+    if (to - from >= Long.BYTES) {
+      long found = matches(wanted, Native.getLong(address + from));
+      if (found != 0) {
+        return from + Long.numberOfTrailingZeros(found) / Byte.SIZE;
+      }
+    }
     for (int i = from; i < to; i++) {
       if (Native.getByte(address + i) == wanted) {
         return i;
