@@ -4,6 +4,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import io.trivet.storage.memory.ProcessMemory;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 
 /// Returns memory to the operating system after the data has shrunk, as by FLUSHALL or a mass
 /// expiry, and after a burst of work. Otherwise the heap shrinks only at a collection that an idle
@@ -29,6 +30,8 @@ public final class MemoryRelease {
   private static final String MAX_FREE_PERCENT = "MaxHeapFreeRatio";
 
   private final Runnable release;
+  private final List<GarbageCollectorMXBean> collectors =
+      ManagementFactory.getGarbageCollectorMXBeans();
   private long peakBytes;
   private int lowLooks;
   private long seenCollections;
@@ -62,10 +65,8 @@ public final class MemoryRelease {
     }
   }
 
-  private static long collections() {
-    return ManagementFactory.getGarbageCollectorMXBeans().stream()
-        .mapToLong(GarbageCollectorMXBean::getCollectionCount)
-        .sum();
+  private long collections() {
+    return collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
   }
 
   /// Shrinks the heap and trims the allocators, which may take seconds. The heap is left alone

@@ -42,9 +42,13 @@ public final class PlacementRules {
   /// The only internal key without a hash tag. Its slot never changes.
   private static final byte[] LIBRARIES_KEY = "libraries".getBytes(StandardCharsets.US_ASCII);
 
+  /// Gossip repeats the same rules in every message.
+  private static volatile PlacementRules lastParsed = NONE;
+
   private final int version;
   private final List<String> patterns;
   private final long id;
+  private final String text;
 
   /// For each first byte, its patterns; null if it has none.
   private final @Nullable Candidates[] byFirstByte = new Candidates[256];
@@ -63,6 +67,10 @@ public final class PlacementRules {
       throw new IllegalArgumentException(
           "a cluster has at most " + MAX_PATTERNS + " placement rules");
     }
+    this.text =
+        this.patterns.stream()
+            .map(","::concat)
+            .collect(Collectors.joining("", Integer.toString(version), ""));
     this.id =
         (long) version << Integer.SIZE
             | Integer.toUnsignedLong(String.join(",", this.patterns).hashCode());
@@ -100,6 +108,15 @@ public final class PlacementRules {
   ///
   /// @throws IllegalArgumentException if it did not
   public static PlacementRules parse(String text) {
+    PlacementRules rules = lastParsed;
+    if (!rules.text.equals(text)) {
+      rules = parseNew(text);
+      lastParsed = rules;
+    }
+    return rules;
+  }
+
+  private static PlacementRules parseNew(String text) {
     List<String> fields = List.of(text.split(",", -1));
     int version = Integer.parseInt(fields.getFirst());
     if (version < 0 || (version == 0 && fields.size() > 1)) {
@@ -255,8 +272,6 @@ public final class PlacementRules {
 
   @Override
   public String toString() {
-    return patterns.stream()
-        .map(","::concat)
-        .collect(Collectors.joining("", Integer.toString(version), ""));
+    return text;
   }
 }
