@@ -100,7 +100,7 @@ final class CommandNames {
     if (length == 0) {
       return SMALL;
     }
-    long bytes = // without a loop, whose setup would cost GET and SET more than these reads
+    int bytes = // without a loop, whose setup would cost GET and SET more than these reads
         (Octets.at(heap, at) & 0xFF) << 16
             | (Octets.at(heap, at + length / 2) & 0xFF) << 8
             | (Octets.at(heap, at + length - 1) & 0xFF);
