@@ -1,5 +1,7 @@
 package io.trivet.raft;
 
+import org.jspecify.annotations.Nullable;
+
 /// The name of one server process of the group: 1 to 64 ASCII letters, digits, dots, underscores
 /// and hyphens. It is the operator's word for the node and says nothing of its disk
 /// ([Incarnation]).
@@ -17,6 +19,17 @@ public record NodeId(String text) implements Comparable<NodeId> {
   @Override
   public int compareTo(NodeId other) {
     return text.compareTo(other.text);
+  }
+
+  /// Each forwarded request compares ids, and a record's own method is slow until it is optimized.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof NodeId id && text.equals(id.text);
+  }
+
+  @Override
+  public int hashCode() {
+    return text.hashCode();
   }
 
   @Override

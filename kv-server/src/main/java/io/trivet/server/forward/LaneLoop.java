@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The lanes of one event loop, and what they need.
 ///
@@ -25,7 +26,12 @@ final class LaneLoop {
 
   private static final int REPLY_BYTES = 16;
 
+  private static final int RECENT_SHARDS = 64;
+
   private record Way(Target target, int protocol, int number) {}
+
+  /// A lane, and what it was last looked up with.
+  private record Recent(ShardFacts shard, int protocol, Lane lane) {}
 
   private final EventLoop executor;
   private final PeerTransport transport;
@@ -34,6 +40,7 @@ final class LaneLoop {
   private final Clock clock;
   private final ByteBufAllocator allocator;
   private final Map<Way, Lane> lanes = new HashMap<>();
+  private final @Nullable Recent[] recent = new Recent[RECENT_SHARDS * LANES];
   private final SpareLanes spares = new SpareLanes(this);
   private final ScriptLoads scriptLoads = new ScriptLoads(this);
 
@@ -59,8 +66,17 @@ final class LaneLoop {
   }
 
   /// The lane of a client to a shard: always the same one, so that its commands keep their order.
+  @SuppressWarnings("ReferenceEquality") // spares each request the hashing of three records
   Lane lane(ShardFacts shard, int protocol, long client) {
-    return lane(new Way(new Target.Primary(shard), protocol, (int) (client % LANES)));
+    int number = (int) (client % LANES);
+    int index = shard.number() % RECENT_SHARDS * LANES + number;
+    Recent found = recent[index];
+    if (found == null || found.shard != shard || found.protocol != protocol) {
+      found =
+          new Recent(shard, protocol, lane(new Way(new Target.Primary(shard), protocol, number)));
+      recent[index] = found;
+    }
+    return found.lane;
   }
 
   /// The lane for requests to a node as a whole. Its replies are in RESP2.
