@@ -32,6 +32,11 @@ public interface ConfigQuorum extends AutoCloseable {
   /// @param answered called once
   void read(Consumer<Reading> answered);
 
+  /// A [#read] that may be cheaper, and whose success does not show that a proposal could commit.
+  default void readForLease(Consumer<Reading> answered) {
+    read(answered);
+  }
+
   /// The highest peer version that every member says it knows, if that is above the one that the
   /// group has agreed on; else that one. What is not known is found out.
   default int sharedPeerVersion(int agreed) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// | 1 | all that was there before nodes told their versions |
 /// | 2 | a group's configuration with a peer version, and with a lease of its own |
 /// | 3 | a handshake that authenticates and identifies peers; messages and records for unattended recovery; rosters, splits and a named successor; transactions across shards |
-/// | 4 | messages, effects and rows that let large requests run in bounded memory |
+/// | 4 | messages, effects and rows that let large requests run in bounded memory; lease renewal without the Raft leader; hot keys |
 ///
 /// Persistent and on the wire: never change, never reuse.
 public record PeerVersions(int oldest, int newest) {
@@ -31,6 +31,12 @@ public record PeerVersions(int oldest, int newest) {
 
   /// From this version on, nodes may use the messages and the storage format 4 for large requests.
   public static final int WITH_LARGE_REQUESTS = 4;
+
+  /// From this version on, a node answers with the last indexes of its Raft logs.
+  public static final int WITH_LOG_ENDS = 4;
+
+  /// From this version on, a primary lists its hot keys for a standby.
+  public static final int WITH_HOT_KEYS = 4;
 
   /// What two nodes settle on that share no version.
   public static final int NONE = 0;

@@ -357,8 +357,10 @@ public final class GroupAgent {
     if (isUrgent) {
       return tickNs / 8;
     }
-    return isAtRest
-        ? Cadence.untilNextNs(world.scheduler().nowNs(), AgentTimes.ns(times.restTickMs()))
+    // The primaries of a node tick together, so that their lease renewals can share a message.
+    return isAtRest || (current != null && current.isServing())
+        ? Cadence.untilNextNs(
+            world.scheduler().nowNs(), isAtRest ? AgentTimes.ns(times.restTickMs()) : tickNs)
         : tickNs;
   }
 

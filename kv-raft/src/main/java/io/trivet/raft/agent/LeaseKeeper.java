@@ -97,7 +97,7 @@ final class LeaseKeeper {
     open++;
     startedNs = nowNs;
     lease.renewing();
-    world.quorum().read(reading -> world.scheduler().execute(() -> read(nowNs, reading)));
+    world.quorum().readForLease(reading -> world.scheduler().execute(() -> read(nowNs, reading)));
   }
 
   private void read(long readNs, Reading reading) {

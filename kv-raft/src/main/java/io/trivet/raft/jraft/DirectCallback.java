@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 /// Completes a future that somebody waits for, on whatever thread brings the answer.
 ///
 /// No other thread is needed, so a waiter that holds a lock cannot be waited for in turn. Nothing
-/// may depend on the future but that waiter.
+/// that depends on the future may block.
 ///
 /// @param answer completed with the answer or the failure
 record DirectCallback(CompletableFuture<Object> answer) implements InvokeCallback {

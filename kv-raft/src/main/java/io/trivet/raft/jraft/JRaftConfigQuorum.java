@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The quorum that decides on a group's configuration: this member's part of it.
 ///
@@ -77,9 +78,16 @@ public final class JRaftConfigQuorum implements ConfigQuorum {
 
   @Override
   public void read(Consumer<Reading> answered) {
-    raft.read(config ->
-        answered.accept(
-            config == null ? new Reading.Unconfirmed() : new Reading.Confirmed(config)));
+    raft.read(config -> answered.accept(reading(config)));
+  }
+
+  @Override
+  public void readForLease(Consumer<Reading> answered) {
+    raft.readForLease(config -> answered.accept(reading(config)));
+  }
+
+  private static Reading reading(@Nullable GroupConfig config) {
+    return config == null ? new Reading.Unconfirmed() : new Reading.Confirmed(config);
   }
 
   @Override

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// On the wire: never change, never reuse a word. READS was one, and VERSIONS is the [RpcGreeting].
+/// ENDS belongs to [LogEndExchange].
 sealed interface JoinRequest {
 
   /// Name of the group.

@@ -1,6 +1,7 @@
 package io.trivet.raft.jraft;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.trivet.raft.group.LogEndTally;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,6 +146,19 @@ final class MemberLifecycle<S, O> implements ProgressExchange.Local, AutoCloseab
             && (present.self().generation() == 0
                 || present.isMember()
                 || (known.isWantedAsLearner() && present.isListed())));
+  }
+
+  /// The last index of the log, if that generation runs here; otherwise [LogEndTally#UNKNOWN]. Does
+  /// not block.
+  long lastIndexOf(int generation) {
+    Running<S, O> present = running;
+    if (present == null || present.self().generation() != generation) {
+      return LogEndTally.UNKNOWN;
+    }
+    long lastIndex = present.member().storage().lastIndex();
+    return !isStopped && present.member().equals(member()) && present.machine().hasHadLeader()
+        ? lastIndex
+        : LogEndTally.UNKNOWN;
   }
 
   @Override

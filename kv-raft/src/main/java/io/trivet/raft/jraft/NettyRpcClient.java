@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// answer must hold up an election. Where elections follow each other without end that is too
 /// little, and so is the time for the answer to a heartbeat: both get more ([LeaderPatience]).
 ///
-/// Threads: any but the event loop.
+/// Threads: any but the event loop, except for [#askOnLoop].
 final class NettyRpcClient implements RpcClient {
 
   private static final int CONNECT_MS = 20;
@@ -183,6 +183,25 @@ final class NettyRpcClient implements RpcClient {
           timeoutMs);
     } catch (RemotingException e) {
       thread.execute(() -> done.accept(null));
+    }
+  }
+
+  /// Sends a request from the event loop, over a connection that exists.
+  ///
+  /// @param done told once, on the event loop; with null if there was no answer
+  void askOnLoop(
+      Endpoint endpoint, Message request, int timeoutMs, Consumer<@Nullable Object> done) {
+    Channel channel = link(endpoint).channel();
+    if (channel == null) {
+      done.accept(null);
+      return;
+    }
+    CompletableFuture<Object> answer = new CompletableFuture<>();
+    var _ = answer.whenComplete((reply, _) -> done.accept(reply));
+    try {
+      call(channel, request, new DirectCallback(answer), timeoutMs);
+    } catch (RemotingException e) {
+      answer.completeExceptionally(e);
     }
   }
 

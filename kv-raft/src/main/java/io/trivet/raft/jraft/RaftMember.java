@@ -92,6 +92,16 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
     return committed.index() > 0 && isNewest && !committed.isJoint() ? committed.members() : null;
   }
 
+  /// See [GuardedNode#appliedIndex].
+  long appliedIndex() {
+    return node.appliedIndex();
+  }
+
+  /// Its directory.
+  RaftStorage storage() {
+    return storage;
+  }
+
   /// How far this member has come. Does not block.
   MemberProgress progress() {
     return new MemberProgress(

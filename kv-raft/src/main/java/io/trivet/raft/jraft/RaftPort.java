@@ -46,6 +46,7 @@ public final class RaftPort implements AutoCloseable {
   private final LostQuorums lostQuorums = new LostQuorums();
   private final Tombstones tombstones;
   private final JoinProcessor joins;
+  private final LogEndExchange logEnds;
   private final ProposeProcessor proposals = new ProposeProcessor();
   private final List<ConnectionClosedEventListener> closedListeners;
   private final Map<RpcMessageType, RpcProcessor<?>> processors =
@@ -62,6 +63,7 @@ public final class RaftPort implements AutoCloseable {
     this.tombstones = tombstones;
     this.joins = new JoinProcessor(tombstones);
     this.transport = transport;
+    this.logEnds = new LogEndExchange(transport);
     this.endpoint = new PeerAddress(host, port, 0, 1).endpoint();
     Executor requests = transport.requests();
     AppendEntriesRequestProcessor entries = new AppendEntriesRequestProcessor(requests);
@@ -125,6 +127,10 @@ public final class RaftPort implements AutoCloseable {
     return lostQuorums;
   }
 
+  LogEndExchange logEnds() {
+    return logEnds;
+  }
+
   JoinProcessor joins() {
     return joins;
   }
@@ -162,6 +168,6 @@ public final class RaftPort implements AutoCloseable {
             new ReadTimeoutHandler(SILENT_SECONDS),
             new RpcFrameDecoder(),
             new RpcFrameEncoder(),
-            new RpcServerHandler(channel, processors, closedListeners, transport));
+            new RpcServerHandler(channel, processors, closedListeners, transport, logEnds));
   }
 }

@@ -2,6 +2,7 @@ package io.trivet.raft.jraft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.google.protobuf.ByteString;
+import io.trivet.raft.group.LogEndTally;
 import io.trivet.raft.jraft.MemberLifecycle.Running;
 import io.trivet.raft.peer.PeerPulse;
 import io.trivet.raft.peer.PeerTransport;
@@ -13,8 +14,10 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +42,11 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   /// The delays after a commit at which the followers are told of it again.
   private static final List<Integer> TELL_AGAIN_MS = List.of(3, 8, 15, 25, 50, 100, 200);
 
+  /// A lease is renewed through the Raft leader at least this often, so that a primary which could
+  /// not propose any more loses its role.
+  private static final long RAFT_READ_NS = TimeUnit.SECONDS.toNanos(5);
+
+  private final String groupId;
   private final Decider<S, O> decider;
   private final RaftPort port;
   private final Consumer<Throwable> onFailure;
@@ -59,6 +67,8 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   private final Runnable pulseWatcher = this::keepPace;
   private final int watchEveryMs;
   private final Executor waiting;
+  private final IntToLongFunction lastIndex;
+  private volatile long raftReadDueNs = System.nanoTime();
   private volatile boolean isClosed;
 
   private RaftQuorum(
@@ -68,6 +78,7 @@ final class RaftQuorum<S, O> implements AutoCloseable {
       Predicate<S> isNeeded,
       Consumer<Throwable> onFailure)
       throws IOException {
+    this.groupId = settings.groupId();
     this.decider = decider;
     this.port = port;
     this.isNeeded = isNeeded;
@@ -83,6 +94,7 @@ final class RaftQuorum<S, O> implements AutoCloseable {
     known = new KnownMembers(settings);
     lifecycle =
         new MemberLifecycle<>(settings, known, port, decider.fileKind(), this::run, onFailure);
+    lastIndex = lifecycle::lastIndexOf;
     exchange = new ProgressExchange(settings.groupId(), known, port, peers, lifecycle);
     reconciler = new Reconciler(settings.groupId(), port, peers, lifecycle, this::announceCommit);
     watchdog = new LeaderWatchdog(settings.electionTimeoutMs());
@@ -122,6 +134,7 @@ final class RaftQuorum<S, O> implements AutoCloseable {
     exchange.start();
     lifecycle.start();
     reconciler.start();
+    port.logEnds().open(groupId, lastIndex);
     callbacks.execute(this::reconcile);
     var _ = callbacks.after(watchEveryMs, this::watchLeader);
     pulse.watch(pulseWatcher);
@@ -242,9 +255,31 @@ final class RaftQuorum<S, O> implements AutoCloseable {
           callbacks.execute(() -> {
             if (state != null) {
               watchdog.proved(System.nanoTime());
+              raftReadDueNs = System.nanoTime() + RAFT_READ_NS;
             }
             answer.accept(state);
           });
+        });
+  }
+
+  /// Like [#read], but on a cluster node it first tries a [LogEndRead]. A standalone group has a
+  /// shorter election timeout, and relies on the heartbeats that reads cause.
+  void readForLease(Consumer<@Nullable S> answered) {
+    Running<S, O> running = running();
+    if (!pulse.isKept()
+        || System.nanoTime() - raftReadDueNs >= 0
+        || lifecycle.lastIndexOf(running.self().generation()) == LogEndTally.UNKNOWN) {
+      read(answered);
+      return;
+    }
+    LogEndRead.begin(
+        groupId,
+        running.member(),
+        port.logEnds(),
+        peers,
+        isConfirmed -> {
+          S state = running.machine().state();
+          callbacks.execute(isConfirmed ? () -> answered.accept(state) : () -> read(answered));
         });
   }
 
@@ -302,6 +337,7 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   public void close() {
     isClosed = true;
     pulse.unwatch(pulseWatcher);
+    port.logEnds().close(groupId, lastIndex);
     exchange.close();
     reconciler.close();
     try {

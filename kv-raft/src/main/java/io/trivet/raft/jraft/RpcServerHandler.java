@@ -34,6 +34,7 @@ final class RpcServerHandler extends SimpleChannelInboundHandler<RpcFrame> {
   private final Map<RpcMessageType, RpcProcessor<?>> processors;
   private final List<ConnectionClosedEventListener> closedListeners;
   private final PeerTransport transport;
+  private final LogEndExchange logEnds;
   private final PeerConnection connection;
   private int settled = PeerVersions.NONE;
 
@@ -41,8 +42,10 @@ final class RpcServerHandler extends SimpleChannelInboundHandler<RpcFrame> {
       Channel channel,
       Map<RpcMessageType, RpcProcessor<?>> processors,
       List<ConnectionClosedEventListener> closedListeners,
-      PeerTransport transport) {
+      PeerTransport transport,
+      LogEndExchange logEnds) {
     super(RpcFrame.class);
+    this.logEnds = logEnds;
     this.processors = processors;
     this.closedListeners = closedListeners;
     this.transport = transport;
@@ -61,6 +64,11 @@ final class RpcServerHandler extends SimpleChannelInboundHandler<RpcFrame> {
       return;
     }
     RpcCall call = new RpcCall(connection, frame.requestId());
+    ErrorResponse ends = logEnds.answer(frame.body());
+    if (ends != null) {
+      call.sendResponse(ends);
+      return;
+    }
     try {
       executor(processor, frame.body()).execute(() -> handle(processor, call, frame.body()));
     } catch (RejectedExecutionException e) {

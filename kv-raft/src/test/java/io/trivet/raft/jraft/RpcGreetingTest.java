@@ -75,7 +75,11 @@ final class RpcGreetingTest {
         .pipeline()
         .addLast(
             new RpcServerHandler(
-                channel, Map.of(RpcMessageType.JOIN, joins), List.of(), transport));
+                channel,
+                Map.of(RpcMessageType.JOIN, joins),
+                List.of(),
+                transport,
+                new LogEndExchange(transport)));
     return channel;
   }
 }

@@ -80,6 +80,11 @@ final class SharedQuorum {
     }
 
     @Override
+    public void readForLease(Consumer<Reading> answered) {
+      quorum.readForLease(answered);
+    }
+
+    @Override
     public int sharedPeerVersion(int agreed) {
       return quorum.sharedPeerVersion(agreed);
     }
