@@ -49,16 +49,15 @@ final class SegmentSupply {
     this.wantedBytes = segmentBytes;
   }
 
-  /// For a recovered log. It starts small if that comes from a clone or an image, and so has small
-  /// segments or none yet.
+  /// For a recovered log. It starts small if that is new or comes from a clone or an image, and so
+  /// has small segments or none yet.
   static SegmentSupply after(
       RecoveredLog recovered, Disk disk, LogOptions options, BooleanSupplier isSyncedOften) {
     SegmentSupply supply = new SegmentSupply(disk, options.segmentBytes(), isSyncedOften);
     WalSegment last = recovered.last();
-    if (last == null
-        ? recovered.endSequence() > 0
-        : last.limitSequence() - last.firstSequence() <= SMALL_BYTES) {
+    if (last == null || last.limitSequence() - last.firstSequence() <= SMALL_BYTES) {
       supply.startSmall();
+      supply.expectFailover(); // the first epoch's fsyncs would wait behind zeros too
     }
     return supply;
   }
