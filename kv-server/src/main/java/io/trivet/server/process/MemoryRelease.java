@@ -4,6 +4,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import io.trivet.storage.memory.ProcessMemory;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
 import java.util.List;
 
 /// Returns memory to the operating system after the data has shrunk, as by FLUSHALL or a mass
@@ -74,10 +75,17 @@ public final class MemoryRelease {
   public static synchronized void releaseNow() {
     HotSpotDiagnosticMXBean jvm =
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-    if (isEnabled(jvm, "UseG1GC") && isEnabled(jvm, "ExplicitGCInvokesConcurrent")) {
+    if (hasGrown(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage())
+        && isEnabled(jvm, "UseG1GC")
+        && isEnabled(jvm, "ExplicitGCInvokesConcurrent")) {
       shrinkHeap();
     }
     ProcessMemory.OWN.trim();
+  }
+
+  /// Even a concurrent collection pauses for tens of milliseconds, which a small gain is not worth.
+  private static boolean hasGrown(MemoryUsage heap) {
+    return heap.getCommitted() - heap.getInit() >= LEAST_BYTES;
   }
 
   private static boolean isEnabled(HotSpotDiagnosticMXBean jvm, String option) {
