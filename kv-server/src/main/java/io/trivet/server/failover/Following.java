@@ -23,6 +23,7 @@ import io.trivet.server.replication.StandbyCopy;
 import io.trivet.server.replication.TransferProgress;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.ServingState;
+import io.trivet.storage.cold.HotKeys;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.frame.FrameDescriptor;
@@ -34,6 +35,7 @@ import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -479,6 +481,16 @@ final class Following implements StandbyCopy, LinkListener {
   @Override
   public void cloneRequested(CloneRequest request) {
     cloneRequests.accept(request);
+  }
+
+  @Override
+  public long nextHotKeyCursor(long from) {
+    return storage.preloader().nextCursor(from);
+  }
+
+  @Override
+  public void preload(List<HotKeys.Name> names, Runnable done) {
+    storage.preloader().load(names, done);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.trivet.server.receipt.ReceiptLog;
 import io.trivet.server.replication.ImageFeed;
 import io.trivet.server.replication.LogFeed;
 import io.trivet.server.replication.PrimaryNode;
+import io.trivet.storage.cold.HotKeys;
 import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.member.Storage;
 import java.io.IOException;
@@ -81,6 +82,11 @@ final class LeadingLog implements PrimaryNode {
   @Override
   public ReceiptLog.Reader receipts() {
     return receipts.newReader();
+  }
+
+  @Override
+  public HotKeys hotKeys(long cursor, long nowMs) {
+    return HotKeys.list(storage.keyspace(), cursor, nowMs);
   }
 
   @Override

@@ -11,6 +11,8 @@ import io.trivet.server.replication.LinkMessage.Follow;
 import io.trivet.server.replication.LinkMessage.FramePart;
 import io.trivet.server.replication.LinkMessage.Frames;
 import io.trivet.server.replication.LinkMessage.Hello;
+import io.trivet.server.replication.LinkMessage.HotKeyPage;
+import io.trivet.server.replication.LinkMessage.HotKeysWanted;
 import io.trivet.server.replication.LinkMessage.ImageDone;
 import io.trivet.server.replication.LinkMessage.ImageOffer;
 import io.trivet.server.replication.LinkMessage.ImageRequest;
@@ -72,8 +74,11 @@ import org.jspecify.annotations.Nullable;
 /// | 20 | CLONE_WANTED | storage id 16, kind u8 (0 sync, 1 resume, 2 discard), sequence u64 | |
 /// | 21 | HELLO of a member with `persistence none` | as type 1 | |
 /// | 22 | RECEIPTS | reset u8, length u32, chunks as in [io.trivet.server.receipt.ConnectionReceipts] | |
+/// | 23 | HOT_KEYS_WANTED | cursor u64 | |
+/// | 24 | HOT_KEY_PAGE | next cursor u64, count u16, count x (database u32, length u32, key) | |
 ///
-/// Types 15 to 20 and 22 are sent only in a session of peer version 3 or later.
+/// Types 15 to 20 and 22 are sent only in a session of peer version 3 or later, and the later types
+/// from version 4 on.
 ///
 /// clone = child u32, parent's epoch u32, storage id 16, boot id 16, state u8 (0 behind, 1 near, 2
 /// synced, 3 closed), synced u64.
@@ -176,6 +181,7 @@ final class LinkCodec {
       case Chunk chunk -> chunk.bytes();
       case Hello _, Welcome _, Refused _, Follow _, ImageWanted _, Beat _, Ack _ -> null;
       case ImageOffer _, ImageRequest _, ImageDone _, Differs _, Receipts _ -> null;
+      case HotKeysWanted _, HotKeyPage _ -> null;
       case TransferWanted _, SpoolWanted _, Spooled _, Status _, SyncWanted _, CloneWanted _ ->
           null;
     };

@@ -18,6 +18,8 @@ import io.trivet.server.replication.LinkMessage.Follow;
 import io.trivet.server.replication.LinkMessage.FramePart;
 import io.trivet.server.replication.LinkMessage.Frames;
 import io.trivet.server.replication.LinkMessage.Hello;
+import io.trivet.server.replication.LinkMessage.HotKeyPage;
+import io.trivet.server.replication.LinkMessage.HotKeysWanted;
 import io.trivet.server.replication.LinkMessage.ImageDone;
 import io.trivet.server.replication.LinkMessage.ImageOffer;
 import io.trivet.server.replication.LinkMessage.ImageRequest;
@@ -30,9 +32,11 @@ import io.trivet.server.replication.LinkMessage.Status;
 import io.trivet.server.replication.LinkMessage.SyncWanted;
 import io.trivet.server.replication.LinkMessage.TransferWanted;
 import io.trivet.server.replication.LinkMessage.Welcome;
+import io.trivet.storage.cold.HotKeys;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
@@ -76,6 +80,8 @@ final class LinkFields {
       case SyncWanted _ -> 19;
       case CloneWanted _ -> 20;
       case Receipts _ -> 22;
+      case HotKeysWanted _ -> 23;
+      case HotKeyPage _ -> 24;
     };
   }
 
@@ -121,6 +127,8 @@ final class LinkFields {
       case CloneWanted wanted -> write(wanted.request(), out);
       case Receipts(_, _, Batch(boolean isReset, Bytes chunks)) ->
           out.writeBoolean(isReset).writeInt(chunks.length()).writeBytes(chunks.array());
+      case HotKeysWanted wanted -> out.writeLong(wanted.cursor());
+      case HotKeyPage hot -> write(hot.page(), out);
     }
   }
 
@@ -155,6 +163,8 @@ final class LinkFields {
       case 19 -> new SyncWanted(epoch, session);
       case 20 -> new CloneWanted(epoch, session, cloneRequest(in));
       case 22 -> new Receipts(epoch, session, new Batch(in.flag(), in.bytes(Batch.MAX_BYTES)));
+      case 23 -> new HotKeysWanted(epoch, session, in.number64());
+      case 24 -> new HotKeyPage(epoch, session, hotKeys(in));
       default -> throw new MalformedMessageException("a message of type " + type);
     };
   }
@@ -196,6 +206,26 @@ final class LinkFields {
   private static void write(CloneRequest request, ByteBuf out) {
     uuid(request.storageId(), out);
     out.writeByte(CLONE_REQUESTS.indexOf(request.kind())).writeLong(request.sequence());
+  }
+
+  private static void write(HotKeys page, ByteBuf out) {
+    out.writeLong(page.next()).writeShort(page.names().size());
+    for (HotKeys.Name name : page.names()) {
+      out.writeInt(name.database()).writeInt(name.key().length()).writeBytes(name.key().array());
+    }
+  }
+
+  private static HotKeys hotKeys(FieldInput in) throws MalformedMessageException {
+    long next = in.number64();
+    int count = in.number16();
+    if (count > HotKeys.MAX_NAMES) {
+      throw new MalformedMessageException(count + " hot keys");
+    }
+    List<HotKeys.Name> names = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      names.add(new HotKeys.Name(in.number32(), in.bytes(HotKeys.MAX_KEY_BYTES)));
+    }
+    return new HotKeys(next, names);
   }
 
   private static CopyStatus status(FieldInput in) throws MalformedMessageException {

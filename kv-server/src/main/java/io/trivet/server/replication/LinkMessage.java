@@ -6,6 +6,7 @@ import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.group.Lineage;
 import io.trivet.server.receipt.ReceiptLog;
+import io.trivet.storage.cold.HotKeys;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.value.Bytes;
 import java.util.UUID;
@@ -174,4 +175,10 @@ sealed interface LinkMessage {
 
   /// Primary: the receipts of forwarded requests, ahead of their frames (ADR 0101).
   record Receipts(int epoch, long session, ReceiptLog.Batch batch) implements LinkMessage {}
+
+  /// Standby, from peer version 4 on: it wants the page of hot keys at a cursor.
+  record HotKeysWanted(int epoch, long session, long cursor) implements LinkMessage {}
+
+  /// Primary: the reply to [HotKeysWanted].
+  record HotKeyPage(int epoch, long session, HotKeys page) implements LinkMessage {}
 }

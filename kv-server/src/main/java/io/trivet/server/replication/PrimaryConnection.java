@@ -68,6 +68,7 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
   private final LinkListener listener;
   private final Executor blocking;
   private final Ending lost;
+  private final HotKeyPasses hotKeys;
 
   private final AtomicBoolean isAckWanted = new AtomicBoolean();
   private final AtomicBoolean isAppliedTold = new AtomicBoolean();
@@ -105,6 +106,11 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
     this.listener = listener;
     this.blocking = blocking;
     this.lost = lost;
+    this.hotKeys =
+        new HotKeyPasses(
+            link,
+            copy,
+            cursor -> link.send(new LinkMessage.HotKeysWanted(target.epoch(), session, cursor)));
   }
 
   /// Closes the connection; on return nothing will be taken or acknowledged any more.
@@ -288,6 +294,7 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
           inbox.requestSync();
       case LinkMessage.CloneWanted wanted when state == State.FOLLOWING ->
           copy.cloneRequested(wanted.request());
+      case LinkMessage.HotKeyPage hot -> hotKeys.take(hot.page());
       default ->
           throw new MalformedMessageException(
               message.getClass().getSimpleName() + " while " + state);
@@ -439,6 +446,9 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
     if (link.isWritable()) {
       report();
       ack();
+    }
+    if (isCaughtUp && version >= PeerVersions.WITH_HOT_KEYS) {
+      hotKeys.tick();
     }
     link.atNextBeat(this::tick);
   }

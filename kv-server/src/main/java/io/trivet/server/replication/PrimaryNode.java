@@ -3,7 +3,9 @@ package io.trivet.server.replication;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.group.Lineage;
 import io.trivet.server.receipt.ReceiptLog;
+import io.trivet.storage.cold.HotKeys;
 import java.io.IOException;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,11 @@ public interface PrimaryNode {
   /// A new reader of its receipts, which the caller closes; null if it records none.
   default ReceiptLog.@Nullable Reader receipts() {
     return null;
+  }
+
+  /// The page of its recently used keys at a cursor. May wait for a slot.
+  default HotKeys hotKeys(long cursor, long nowMs) {
+    return new HotKeys(HotKeys.END, List.of());
   }
 
   /// An image for a standby. May block for long.

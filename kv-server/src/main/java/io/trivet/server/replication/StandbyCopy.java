@@ -4,9 +4,11 @@ import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.Member;
 import io.trivet.raft.group.Lineage;
 import io.trivet.server.receipt.ReceiptLog;
+import io.trivet.storage.cold.HotKeys;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +87,17 @@ public interface StandbyCopy {
 
   /// The primary asks something of the clone in [#status].
   default void cloneRequested(CloneRequest request) {}
+
+  /// The first cursor from `from` on whose hot keys it could use, or [HotKeys#END].
+  default long nextHotKeyCursor(long from) {
+    return HotKeys.END;
+  }
+
+  /// Loads keys into memory in the background; `done` is told on any thread, unless the copy
+  /// closes.
+  default void preload(List<HotKeys.Name> names, Runnable done) {
+    done.run();
+  }
 
   /// Whether a full resync of this copy would restore the redundancy of its group.
   boolean isRepair();

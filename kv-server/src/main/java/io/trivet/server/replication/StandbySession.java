@@ -24,9 +24,11 @@ import io.trivet.server.replication.LinkMessage.Welcome;
 import io.trivet.server.replication.StandbySessions.Tenure;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
+import io.trivet.storage.cold.HotKeys;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -81,6 +83,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
   private volatile CopyStatus status = CopyStatus.UNREPORTED;
   private volatile @Nullable ImageSender image;
   private boolean hadImage;
+  private boolean isListingHotKeys;
 
   /// Fixed by the greeting.
   private record Greeted(
@@ -264,6 +267,8 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
       case ImageWanted wanted when state == State.JOINING -> sendImage(wanted.partial(), true);
       case TransferWanted wanted when state == State.JOINING ->
           sendImage(wanted.partial(), wanted.isRepair());
+      case LinkMessage.HotKeysWanted wanted when state == State.FOLLOWING ->
+          sendHotKeys(wanted.cursor());
       case Differs differs when state == State.JOINING -> differs(differs);
       case ImageRequest request when state == State.IMAGE && image != null ->
           image.requested(request);
@@ -431,6 +436,32 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
         windowBytes,
         sessions.catchUp(),
         this::close);
+  }
+
+  /// The member waits for the catch-up threads before it frees its keyspace.
+  private void sendHotKeys(long cursor) throws MalformedMessageException {
+    if (isListingHotKeys) {
+      throw new MalformedMessageException("a second request for hot keys");
+    }
+    isListingHotKeys = true;
+    PrimaryNode node = known().tenure().node();
+    sessions
+        .catchUp()
+        .execute(() -> {
+          HotKeys page = node.hotKeys(cursor, link.clock().wallMs());
+          try {
+            link.loop().execute(() -> listed(page));
+          } catch (RejectedExecutionException _) {
+            // The node is stopping.
+          }
+        });
+  }
+
+  private void listed(HotKeys page) {
+    isListingHotKeys = false;
+    if (state == State.FOLLOWING) {
+      link.send(new LinkMessage.HotKeyPage(known().epoch(), known().session(), page));
+    }
   }
 
   private void differs(Differs differs) {

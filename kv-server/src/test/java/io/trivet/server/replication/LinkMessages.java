@@ -9,6 +9,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.group.Lineage;
 import io.trivet.raft.group.Lineage.EpochStart;
 import io.trivet.server.receipt.ReceiptLog;
+import io.trivet.storage.cold.HotKeys;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
@@ -65,7 +66,10 @@ final class LinkMessages {
             new ConfigVersion(2, 17),
             true),
         new LinkMessage.Refused(3, LinkRefusal.OTHER_PERSISTENCE, null),
-        new LinkMessage.Receipts(3, 9, new ReceiptLog.Batch(true, Bytes.utf8("chunks"))));
+        new LinkMessage.Receipts(3, 9, new ReceiptLog.Batch(true, Bytes.utf8("chunks"))),
+        new LinkMessage.HotKeysWanted(3, 9, 5L << 32),
+        new LinkMessage.HotKeyPage(
+            3, 9, new HotKeys(HotKeys.END, List.of(new HotKeys.Name(2, Bytes.utf8("key"))))));
   }
 
   private static ByteBuf payload(int count) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +128,11 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
 
   private boolean mayQueue(int queued, int count) {
     return queued == 0 || queued + count <= maxQueuedKeys;
+  }
+
+  /// A preloader on this reader's threads.
+  public KeyPreloader preloader(BooleanSupplier hasSpareMemory) {
+    return new KeyPreloader(keyspace, intoFreeRoom, pool, clock, loadedKeys, hasSpareMemory);
   }
 
   /// Loads keys one after another on the caller's thread, which is never an event loop.

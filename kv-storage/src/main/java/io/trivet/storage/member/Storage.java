@@ -11,6 +11,7 @@ import io.trivet.storage.checkpoint.LogProgress;
 import io.trivet.storage.checkpoint.RecoveryCheckpointer;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.cold.ColdReader;
+import io.trivet.storage.cold.KeyPreloader;
 import io.trivet.storage.cold.ReadPool;
 import io.trivet.storage.digest.Verification;
 import io.trivet.storage.digest.VerificationStep;
@@ -290,6 +291,11 @@ public final class Storage implements AutoCloseable {
 
   public ColdReader coldReader() {
     return coldReader;
+  }
+
+  /// Loads keys while they fill less than three quarters of this copy's memory, so it evicts none.
+  public KeyPreloader preloader() {
+    return coldReader.preloader(() -> keyspaceBytes() < evictor.limitBytes() / 4 * 3);
   }
 
   public Evictor evictor() {

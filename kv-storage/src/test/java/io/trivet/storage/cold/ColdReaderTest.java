@@ -272,7 +272,7 @@ class ColdReaderTest {
   }
 
   /// A node with so many keys, none of them in memory.
-  private static SimCheckpoint cold(int keys) throws IOException {
+  static SimCheckpoint cold(int keys) throws IOException {
     SimCheckpoint node = new SimCheckpoint();
     for (int i = 0; i < keys; i++) {
       node.set("key" + i, "value" + i);
