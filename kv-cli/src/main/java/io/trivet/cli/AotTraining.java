@@ -17,12 +17,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
 /// `kv aot-training`: a node under a short load and its restart, and a small cluster, for the JVM
 /// to note which classes and which code matter (JEP 483, JEP 515). The launcher runs it once for a
-/// build; a node then starts in about half the time, and an import is fast sooner.
+/// build; a node then starts in about half the time, and compiles less (ADR 0143).
 @Command(
     name = "aot-training",
     hidden = true,
@@ -59,6 +60,7 @@ final class AotTraining implements Callable<Integer> {
       bench(port, "--key-prefix=h:", "--mix=hset=50,hget=50");
       bench(port, "--key-prefix=z:", "--mix=zadd=50,zrange=50", "--pipeline=4");
       bench(port, "--key-prefix=n:", "--command=EVAL return(redis.call('incr',KEYS[1])) 1 {key}");
+      TrainingRequests.send(port, "app:");
     }
     try (Closeable _ = start(port, directory)) {
       bench(port, "--populate=200000", "--populate-only", "--keys=200000", "--pipeline=16");
@@ -122,14 +124,16 @@ final class AotTraining implements Callable<Integer> {
     String node = "127.0.0.1:" + port;
     try {
       bench(port, "--populate=2000", "--keys=2000", "--mix=get=50,set=50");
+      bench(port, "--keys=2000", "--mix=get=50,set=50", "--pipeline=16");
       trainAcrossShards(port);
+      TrainingRequests.send(port, "app:");
       kv("cluster", "reshard", node, "--shard=1", "--yes", "--timeout=30");
       kv("cluster", "add-node", newNode, node, "--yes", "--timeout=30");
       kv("cluster", "rebalance", node, "--yes", "--timeout=30");
       kv("cluster", "failover", node, "--shard=1");
       bench(port, "--keys=2000", "--mix=get=50,set=50");
-    } catch (IOException _) {
-      // The command has printed the reason.
+    } catch (IOException e) {
+      LoggerFactory.getLogger(AotTraining.class).warn("the training is incomplete", e);
     }
   }
 

@@ -61,10 +61,34 @@ public final class Main {
   /// Runs the command line and ends the process with its exit code.
   public static void main(String[] args) {
     Locale.setDefault(Locale.ROOT); // programs read our numbers, and not all locales have 0 to 9
-    // Building every subcommand would delay the start of each node.
-    boolean isServer = args.length > 0 && args[0].equals(ServerCommand.NAME);
-    CommandLine line = commandLine(isServer ? List.of(ServerCommand.class) : SUBCOMMANDS);
+    if (args.length == 2 && args[0].equals(ServerCommand.NAME) && args[1].startsWith("/")) {
+      System.exit(serve(args[1]));
+    }
+    // Building every subcommand would delay the start of each node, and of a cluster.
+    CommandLine line =
+        commandLine(
+            switch (args.length == 0 ? "" : args[0]) {
+              case ServerCommand.NAME -> List.of(ServerCommand.class);
+              case "cluster" -> List.of(ServerCommand.class, Cluster.class);
+              default -> SUBCOMMANDS;
+            });
     System.exit(line.execute(AtSigns.escape(ServerCommand.shieldValues(args))));
+  }
+
+  /// A configuration file alone needs no parser, whose classes are too old for the AOT cache.
+  private static int serve(String file) {
+    try {
+      return ServerCommand.run(List.of(file));
+    } catch (IOException e) {
+      System.err.println(message(e, List.of(file)));
+    } catch (RuntimeException e) {
+      e.printStackTrace(System.err);
+    }
+    return ExitCode.SOFTWARE;
+  }
+
+  private static String message(Exception failure, List<String> args) {
+    return "kv: " + Redaction.apply(FileFailure.text(failure), args);
   }
 
   /// The whole command with its subcommands and its way to tell errors, ready to execute.
@@ -107,9 +131,7 @@ public final class Main {
   private static int tellFailure(Exception failure, CommandLine command, ParseResult parsed)
       throws Exception {
     if (failure instanceof IOException) {
-      command
-          .getErr()
-          .println("kv: " + Redaction.apply(FileFailure.text(failure), parsed.expandedArgs()));
+      command.getErr().println(message(failure, parsed.expandedArgs()));
       return ExitCode.SOFTWARE;
     }
     throw failure;

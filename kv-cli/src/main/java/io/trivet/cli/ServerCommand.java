@@ -65,7 +65,12 @@ final class ServerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    io.trivet.server.Main.run(words(), node -> Console.of(node)); // a reference would load it now
+    return run(words());
+  }
+
+  /// Runs a node until it stops, and returns the exit code.
+  static int run(List<String> arguments) throws IOException {
+    io.trivet.server.Main.run(arguments, node -> Console.of(node)); // a reference would load it now
     return ExitCode.OK;
   }
 }

@@ -57,7 +57,7 @@ public final class NodeProcess implements AutoCloseable {
     List<String> command = new ArrayList<>(JVM);
     if (!TRAINED.isEmpty()) {
       command.addAll(List.of("-XX:AOTCache=" + TRAINED + "/kv.aot", "-Xlog:disable"));
-      // As in the launcher. Otherwise each start compiles all that the training run has compiled.
+      // Most nodes of a test run too briefly to gain from compiling early.
       command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining"));
     }
     command.addAll(List.of("-Xmx" + heapMb + "m", "-cp", classPath(), "io.trivet.cli.Main"));

@@ -110,6 +110,19 @@ final class LauncherTest {
     assertThat(output(launcher).contains("-XX:ArchiveRelocationMode=0")).isEqualTo(isInPlace);
   }
 
+  /// The JVM refuses to start with an initial heap above the user's maximum.
+  @ParameterizedTest
+  @CsvSource({
+    "KV_JAVA_OPTS=-XX:MaxRAM=2g",
+    "KV_JAVA_OPTS=-Xmx64m",
+    "JAVA_TOOL_OPTIONS=-XX:MaxHeapSize=64m"
+  })
+  void aSmallOrSizedHeapStartsSmall(String variable) throws Exception {
+    Process launcher = launch(installed("echo \"$*\""), folder.resolve("jdk"), variable);
+
+    assertThat(output(launcher)).contains("-Xms32m").doesNotContain("InitialHeapSize", "HugePages");
+  }
+
   @ParameterizedTest
   @CsvSource({"LANG=C, LC_TIME=", "LANG=xx_XX.UTF-8, LC_TIME=", "LANG=C.UTF-8, LC_TIME=xx_XX"})
   void javaGetsAUtf8LocaleWhereItWouldHaveAscii(String language, String time) throws Exception {
