@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /// The library's Raft node, with the guards that a changing membership needs (ADR 0060).
 ///
-/// Threads: any; all methods but [#appliedIndex] may wait for the node's lock.
+/// Threads: any; all methods but [#appliedIndex] and [#hasVoters] may wait for the node's lock.
 final class GuardedNode extends NodeImpl {
   private final RaftStorage storage;
   private final Object answerLock;
@@ -86,6 +86,19 @@ final class GuardedNode extends NodeImpl {
   /// The newest membership in the log, committed or not; of a joint one, its new side.
   MemberSet members() {
     return MemberSet.of(getCurrentConf());
+  }
+
+  /// Whether the newest membership in memory has exactly these voters; false while the node is
+  /// locked.
+  boolean hasVoters(MemberSet expected) {
+    if (!readLock.tryLock()) {
+      return false;
+    }
+    try {
+      return getCurrentConf().getPeerSet().equals(expected.configuration().getPeerSet());
+    } finally {
+      readLock.unlock();
+    }
   }
 
   /// Changes the membership if this node leads and the newest one is still `expected`.

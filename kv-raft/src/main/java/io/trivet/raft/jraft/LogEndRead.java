@@ -35,7 +35,10 @@ final class LogEndRead {
     RaftStorage storage = member.storage();
     MembershipHistory.Entry membership = storage.memberships().at(appliedIndex);
     List<PeerAddress> voters = membership.members().voters();
-    if (membership.isJoint() || storage.lastIndex() != appliedIndex) {
+    // The library applies entries from memory, so the stored memberships may lag.
+    if (membership.isJoint()
+        || storage.lastIndex() != appliedIndex
+        || !member.hasVoters(membership.members())) {
       done.accept(false);
       return;
     }

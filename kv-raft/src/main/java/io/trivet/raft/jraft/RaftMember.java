@@ -97,6 +97,11 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
     return node.appliedIndex();
   }
 
+  /// See [GuardedNode#hasVoters].
+  boolean hasVoters(MemberSet expected) {
+    return node.hasVoters(expected);
+  }
+
   /// Its directory.
   RaftStorage storage() {
     return storage;

@@ -40,11 +40,14 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   private static final int RESEND_MS = 20;
 
   /// The delays after a commit at which the followers are told of it again.
-  private static final List<Integer> TELL_AGAIN_MS = List.of(3, 8, 15, 25, 50, 100, 200);
+  private static final List<Integer> TELL_AGAIN_MS = List.of(3, 8, 15, 25, 50, 100, 200, 300, 400);
 
-  /// A lease is renewed through the Raft leader at least this often, so that a primary which could
-  /// not propose any more loses its role.
+  /// A lease needs a confirmed Raft read at least this often, so that a primary which could not
+  /// propose any more loses its role.
   private static final long RAFT_READ_NS = TimeUnit.SECONDS.toNanos(5);
+
+  /// That read begins so much earlier, so that an election does not make the lease lapse.
+  private static final long RAFT_READ_LEAD_NS = TimeUnit.SECONDS.toNanos(2);
 
   private final String groupId;
   private final Decider<S, O> decider;
@@ -266,11 +269,15 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   /// shorter election timeout, and relies on the heartbeats that reads cause.
   void readForLease(Consumer<@Nullable S> answered) {
     Running<S, O> running = running();
+    long leftNs = raftReadDueNs - System.nanoTime();
     if (!pulse.isKept()
-        || System.nanoTime() - raftReadDueNs >= 0
+        || leftNs <= 0
         || lifecycle.lastIndexOf(running.self().generation()) == LogEndTally.UNKNOWN) {
       read(answered);
       return;
+    }
+    if (leftNs < RAFT_READ_LEAD_NS) {
+      read(_ -> {});
     }
     LogEndRead.begin(
         groupId,

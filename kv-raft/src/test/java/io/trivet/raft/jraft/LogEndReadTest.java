@@ -2,6 +2,7 @@ package io.trivet.raft.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.google.protobuf.StringValue;
 import io.trivet.raft.ConfigQuorum.Reading;
 import io.trivet.raft.GroupConfig;
@@ -70,6 +71,32 @@ final class LogEndReadTest {
 
     assertThat(reader.shown).endsWith(config);
     assertThat(readForLease()).isEqualTo(new Reading.Unconfirmed());
+  }
+
+  /// As if the reader's disk lagged behind a change that has removed a voter.
+  @Test
+  void countsNoStoredMembershipThatDiffersFromTheLibrarys() throws Exception {
+    RaftMember member = reader.quorum.raft().member();
+    member
+        .storage()
+        .memberships()
+        .restored(
+            SnapshotMeta.newBuilder()
+                .setLastIncludedIndex(member.appliedIndex())
+                .setLastIncludedTerm(1)
+                .addPeers(reader.settings.self().toString())
+                .addPeers(third().settings.self().toString())
+                .build());
+    CompletableFuture<Boolean> isConfirmed = new CompletableFuture<>();
+
+    LogEndRead.begin(
+        ThreePeers.GROUP,
+        member,
+        reader.port().logEnds(),
+        reader.quorum.raft().peers(),
+        isConfirmed::complete);
+
+    assertThat(isConfirmed.get(20, TimeUnit.SECONDS)).isFalse();
   }
 
   @Test
