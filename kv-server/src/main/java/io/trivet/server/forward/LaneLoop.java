@@ -13,6 +13,7 @@ import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// The lanes of one event loop, and what they need.
 ///
 /// Threads: the event loop.
-final class LaneLoop {
+final class LaneLoop implements Executor {
   /// More than one to a shard, so that a client's large value does not hold up all others.
   static final int LANES = 2;
 
@@ -135,7 +136,8 @@ final class LaneLoop {
     return bytes;
   }
 
-  void execute(Runnable task) {
+  @Override
+  public void execute(Runnable task) {
     executor.execute(RootTask.of(task));
   }
 

@@ -428,7 +428,7 @@ final class PendingRequests implements Asker {
   /// find it in its cache in between.
   private void close(Outbox.Place place) {
     if (tracked == null) {
-      place.close();
+      place.close(lanes);
     } else {
       lanes.execute(() -> {
         client.session().sealNotices();

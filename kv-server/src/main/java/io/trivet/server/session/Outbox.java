@@ -7,10 +7,12 @@ import io.netty.buffer.Unpooled;
 import io.trivet.server.commit.ReplyGate;
 import io.trivet.server.receipt.Receipt;
 import io.trivet.server.receipt.SessionReceipts;
+import io.trivet.server.thread.BufferShortage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// The replies of one connection, in order, in batches that each wait for a sequence.
@@ -72,6 +74,9 @@ public final class Outbox {
 
   /// So many bytes leave before the rest of their place is there.
   private static final int LARGE_BYTES = 1 << 16;
+
+  /// Buffers that leave together are copied into one up to this size, which saves system calls.
+  private static final int COPIED_BYTES = 1 << 14;
 
   /// Where more batches wait, small ones are put together, and leave with the last of them.
   private static final int SEPARATE_BATCHES = 64;
@@ -555,9 +560,29 @@ public final class Outbox {
       leaving = joined(before, bytes);
       return;
     }
+    ByteBuf larger =
+        before == null ? null : roomFor(before.readableBytes() + (long) bytes.readableBytes());
+    if (before != null && larger != null) {
+      leaving = larger.writeBytes(before).writeBytes(bytes);
+      before.release();
+      bytes.release();
+      return;
+    }
     leaving = bytes;
     if (before != null) {
       sender.send(before);
+    }
+  }
+
+  /// A buffer for so many bytes and what may follow them; null if they are better sent apart.
+  private @Nullable ByteBuf roomFor(long bytes) {
+    try {
+      return bytes > COPIED_BYTES
+          ? null
+          : allocator.directBuffer((int) Math.min(bytes + heldBytes, COPIED_BYTES));
+    } catch (OutOfMemoryError e) {
+      BufferShortage.require(e);
+      return null;
     }
   }
 
@@ -727,12 +752,21 @@ public final class Outbox {
 
     /// There are all replies.
     public void close() {
-      if (!isOver) {
-        isOver = true;
-        askedBytes -= requestBytes;
-        if (isFirst()) {
-          sendPassed();
-        }
+      close(Runnable::run);
+    }
+
+    /// The same, but if more waits behind this place, it leaves in a task of `loop`. One read often
+    /// completes several places of a pipeline, which then share a write.
+    public void close(Executor loop) {
+      if (isOver) {
+        return;
+      }
+      isOver = true;
+      askedBytes -= requestBytes;
+      if (isFirst() && waiting.size() > 1) {
+        loop.execute(Outbox.this::sendPassed);
+      } else if (isFirst()) {
+        sendPassed();
       }
     }
 

@@ -69,6 +69,35 @@ final class OutboxTest {
   }
 
   @Test
+  void placesThatOneReadCompletesShareAWrite() {
+    outbox =
+        new Outbox(
+            allocator,
+            gate,
+            bytes -> {
+              take(bytes);
+              sent.append('|');
+            });
+    Outbox.Place first = outbox.reserve();
+    put("b".repeat(1_000), 0);
+    Outbox.Place second = outbox.reserve();
+    Outbox.Place last = outbox.reserve();
+
+    first.put(bytes("a"));
+    first.close(loop::add);
+    second.put(bytes("c"));
+    second.close(loop::add);
+    loop.remove().run();
+    last.put(bytes("d"));
+    last.close(loop::add);
+
+    assertThat(sent).hasToString("a" + "b".repeat(1_000) + "c|d|");
+    assertThat(loop).isEmpty();
+    assertThat(outbox.heldBytes()).isZero();
+    assertThat(allocator.metric().usedDirectMemory()).isZero();
+  }
+
+  @Test
   void requestsCountUntilTheyAreAnsweredButNotAsReplies() {
     Outbox.Place first = outbox.reserve();
     Outbox.Place second = outbox.reserve();
