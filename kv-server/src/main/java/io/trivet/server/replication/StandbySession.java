@@ -25,6 +25,7 @@ import io.trivet.server.replication.StandbySessions.Tenure;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
 import io.trivet.storage.cold.HotKeys;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -444,17 +445,20 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
       throw new MalformedMessageException("a second request for hot keys");
     }
     isListingHotKeys = true;
-    PrimaryNode node = known().tenure().node();
-    sessions
-        .catchUp()
-        .execute(() -> {
-          HotKeys page = node.hotKeys(cursor, link.clock().wallMs());
-          try {
-            link.loop().execute(() -> listed(page));
-          } catch (RejectedExecutionException _) {
-            // The node is stopping.
-          }
-        });
+    try {
+      sessions.catchUp().execute(() -> listHotKeys(cursor));
+    } catch (OutOfMemoryError noThread) {
+      listed(new HotKeys(HotKeys.END, List.of()));
+    }
+  }
+
+  private void listHotKeys(long cursor) {
+    HotKeys page = known().tenure().node().hotKeys(cursor, link.clock().wallMs());
+    try {
+      link.loop().execute(() -> listed(page));
+    } catch (RejectedExecutionException _) {
+      // The node is stopping.
+    }
   }
 
   private void listed(HotKeys page) {

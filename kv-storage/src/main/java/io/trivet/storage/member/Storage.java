@@ -293,9 +293,12 @@ public final class Storage implements AutoCloseable {
     return coldReader;
   }
 
-  /// Loads keys while they fill less than three quarters of this copy's memory, so it evicts none.
+  /// Loads keys while a quarter of this copy's memory and of the node's is free, so none is
+  /// evicted.
   public KeyPreloader preloader() {
-    return coldReader.preloader(() -> keyspaceBytes() < evictor.limitBytes() / 4 * 3);
+    return coldReader.preloader(() ->
+        keyspaceBytes() < evictor.limitBytes() / 4 * 3
+            && memory.hasSpareOnNode(evictor.maxBytes()));
   }
 
   public Evictor evictor() {

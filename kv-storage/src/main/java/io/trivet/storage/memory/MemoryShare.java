@@ -62,6 +62,12 @@ public final class MemoryShare implements AutoCloseable {
     return Math.max(Math.max(own, equal), borrows ? all - ofOthers : 0);
   }
 
+  /// Whether all copies together use less than three quarters of the node's limit.
+  public boolean hasSpareOnNode(long maxBytes) {
+    long all = budget.limitBytes(maxBytes, budget.sum(share -> share.collectionBytes));
+    return budget.sum(share -> share.usedBytes) < all / 4 * 3;
+  }
+
   /// An equal part of the node's limit. Enlargements of other shares take at most half of it.
   public long equalBytes(long maxBytes) {
     return budget.limitBytes(maxBytes, budget.sum(share -> share.collectionBytes))

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// Takes frames back in place: cuts the log, and makes memory what a start over the cut log would
 /// make of it, without the rest of it being touched.
 ///
-/// Threads: one; nobody else changes memory, log or store meanwhile, and nobody reads keys.
+/// Threads: one; nobody else changes memory, log or store meanwhile, and no command reads keys. A
+/// cold read may still end: the departure counts keep it from installing an outdated entry.
 final class Truncation {
 
   /*

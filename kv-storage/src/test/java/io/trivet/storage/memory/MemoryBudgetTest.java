@@ -85,6 +85,18 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void anEmptyCopyHasNoSpareMemoryThatAnotherHasBorrowed() {
+    MemoryShare empty = budget.share();
+    MemoryShare borrower = budget.share();
+    borrower.look(70 * MIB, 0);
+    assertThat(empty.hasSpareOnNode(100 * MIB)).isTrue();
+
+    borrower.look(80 * MIB, 0);
+
+    assertThat(empty.hasSpareOnNode(100 * MIB)).isFalse();
+  }
+
+  @Test
   void maxmemoryOnlyLowersTheLimit() {
     assertThat(budget.limitBytes(5, 0)).isEqualTo(5);
     assertThat(budget.limitBytes(Long.MAX_VALUE, 0)).isEqualTo(budget.limitBytes(0, 0));
