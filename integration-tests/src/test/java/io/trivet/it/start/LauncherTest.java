@@ -72,7 +72,7 @@ final class LauncherTest {
     "26, -XX:MaxRAM=1g -Dx=y, ' -Dtrivet.maxRam=1073741824 -Xmx419430k -Dx=y -cp '",
     "27, -Xmx64m -XX:MaxRAM=100M, ' -Dtrivet.maxRam=104857600 -Xmx40960k -Xmx64m -cp '",
     "27, -XX:MaxRAM=100m -XX:MaxRAMPercentage=50.0, ' -Xmx51200k -XX:MaxRAMPercentage=50.0 -cp '",
-    "27, -XX:MaxRAM=0, 'Training -cp '"
+    "27, -XX:MaxRAM=0, 'kv.aot -cp '"
   })
   void newerJavaGetsItsMemoryShareWithoutMaxRam(int version, String options, String expected)
       throws Exception {
@@ -115,6 +115,7 @@ final class LauncherTest {
   @CsvSource({
     "KV_JAVA_OPTS=-XX:MaxRAM=2g",
     "KV_JAVA_OPTS=-Xmx64m",
+    "JAVA_TOOL_OPTIONS=-XX:MaxRAM=256m",
     "JAVA_TOOL_OPTIONS=-XX:MaxHeapSize=64m"
   })
   void aSmallOrSizedHeapStartsSmall(String variable) throws Exception {
