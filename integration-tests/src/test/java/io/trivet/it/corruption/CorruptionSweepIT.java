@@ -8,6 +8,7 @@ import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
 import io.trivet.testing.TestSeeds;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -25,12 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// Corrupts one file of one node of a three-shard cluster per trial. No acknowledged write may be
 /// lost, no reply may be wrong, and every shard must have two sound copies again with no operator.
 ///
-/// Fifty trials in a row meet every kind of file with every damage, and three times as many do so
-/// in every start order. `-Dtrivet.corruption.trials=N` sets their number,
+/// 55 trials in a row meet every kind of file with every damage, and three times as many do so in
+/// every start order. `-Dtrivet.corruption.trials=N` sets their number,
 /// `-Dtrivet.corruption.first=K` the first one, `-Dtrivet.corruption.appendfsync` the policy.
 @Tag("corruption")
 final class CorruptionSweepIT {
-  private static final int TRIALS = Integer.getInteger("trivet.corruption.trials", 50);
+  private static final int TRIALS = Integer.getInteger("trivet.corruption.trials", 55);
   private static final int FIRST =
       Integer.getInteger(
           "trivet.corruption.first",
@@ -40,6 +41,7 @@ final class CorruptionSweepIT {
 
   private static final int WRITES_A_ROUND = 300;
   private static final int VALUE_BYTES = 2_000;
+  private static final int BLOB_VALUE_BYTES = 5_000;
   private static final int BATCH = 50;
 
   /// Longer than a copy waits before it requests promotion.
@@ -104,6 +106,7 @@ final class CorruptionSweepIT {
     trial = "trial %d: %s %s %s on %s".formatted(number, kind, damage, order, victim.id());
 
     await("a checkpoint", () -> saves(victim));
+    await("a blob file", () -> kind != NodeFile.BLOB || hasBlobFile(victim));
     Path older = folder.resolve("older");
     if (damage == FileDamage.OLDER_DIRECTORY) {
       victim.process().kill();
@@ -251,12 +254,21 @@ final class CorruptionSweepIT {
     }
   }
 
+  /// SAVE does not wait for the checkpoints of standbys.
+  private static boolean hasBlobFile(SweptNode node) throws IOException {
+    try {
+      return !NodeFile.BLOB.in(node.data()).isEmpty();
+    } catch (UncheckedIOException _) {
+      return false; // a file was deleted during the search
+    }
+  }
+
   private static String key(int number) {
     return "key:" + number;
   }
 
   private static String value(int number) {
-    byte[] bytes = new byte[VALUE_BYTES];
+    byte[] bytes = new byte[number % 10 == 0 ? BLOB_VALUE_BYTES : VALUE_BYTES];
     new SplittableRandom(number).nextBytes(bytes);
     return HexFormat.of().formatHex(bytes);
   }

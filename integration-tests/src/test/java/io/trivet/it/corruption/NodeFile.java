@@ -14,6 +14,7 @@ public enum NodeFile {
   WAL_END("(shard-\\d/)?wal/\\d+\\.wal"),
   EPOCH_TABLE("(shard-\\d/)?wal/epochs"),
   SST("(shard-\\d/)?checkpoint/\\d+\\.sst"),
+  BLOB("(shard-\\d/)?checkpoint/\\d+\\.blob"),
   MANIFEST("(shard-\\d/)?checkpoint/MANIFEST-\\d+"),
   OTHER_ROCKSDB_FILE("(shard-\\d/)?checkpoint/(CURRENT|IDENTITY|OPTIONS-\\d+)"),
   MEMBER_FILE("(shard-\\d/)?group/[a-z-]+"),

@@ -76,7 +76,7 @@ final class Corruption {
       scene.pulse().corrupt(true);
       damage.apply(file, kind == NodeFile.WAL_END, random);
       scene.record("corrupted " + member + " " + data.relativize(file) + " " + damage);
-      if (kind == NodeFile.SST) {
+      if (kind == NodeFile.SST || kind == NodeFile.BLOB) {
         Object identity = identity(file);
         latent = () -> identity != null && identity.equals(identity(file));
       }

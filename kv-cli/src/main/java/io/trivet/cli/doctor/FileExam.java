@@ -209,7 +209,7 @@ final class FileExam {
             "has persistence none, and data in " + data,
             "That data is not served: remove the directive, or move checkpoint and wal away.");
       }
-      List<Path> tables = list(data.resolve("checkpoint"), ".*\\.sst");
+      List<Path> tables = list(data.resolve("checkpoint"), ".*\\.(sst|blob)");
       List<Path> segments = list(data.resolve("wal"), "\\d+\\.wal");
       if (!tables.isEmpty() && segments.isEmpty() && !beginsBehindImage(data.resolve("wal"))) {
         problem(

@@ -176,7 +176,8 @@ public final class MetricSpecs {
   public static final MetricSpec ROCKSDB_TABLE_READERS =
       gauge("trivet_rocksdb_table_reader_bytes", "Memory of open tables outside of the cache.");
   public static final MetricSpec ROCKSDB_FILES =
-      gauge("trivet_rocksdb_files_bytes", "Space that RocksDB's tables take on disk.");
+      gauge(
+          "trivet_rocksdb_files_bytes", "Space that RocksDB's tables and blob files take on disk.");
   public static final MetricSpec ROCKSDB_PENDING =
       gauge("trivet_rocksdb_pending_compaction_bytes", "Bytes that RocksDB has yet to compact.");
   public static final MetricSpec ROCKSDB_COMPACTIONS =

@@ -515,9 +515,6 @@ public final class Checkpointer {
     batch.slots().forEach(source::stored);
     unflushed.addAll(batch.slots());
     meter.countEntries(batch);
-    if (batch.hasCollectionRows()) {
-      idleCompaction.changedLargeValue();
-    }
     meter.count(batch.rows());
     giveBack();
     batch.clear();
@@ -586,11 +583,7 @@ public final class Checkpointer {
       if (!isIdle && staleExpiries.step(clock.wallMs(), batch.rows())) {
         return true;
       }
-      int sizeBefore = batch.rows().size();
       strings.step(STRINGS_AT_ONCE, batch.rows());
-      if (batch.rows().size() > sizeBefore) {
-        idleCompaction.changedLargeValue();
-      }
       return isIdle && !strings.hasSeenAll();
     } catch (CorruptStoreException e) {
       if (!hasMetCorruption) {

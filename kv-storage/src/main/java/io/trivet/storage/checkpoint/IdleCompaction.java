@@ -37,13 +37,8 @@ final class IdleCompaction {
   void checkpointed(long deletions, boolean isFlush) {
     deletedKeys += deletions;
     hasFlush |= isFlush;
-    isPending |= deletions > 0 || isFlush;
+    isPending = true; // any row may have replaced a large value
     idleSinceNs = clock.monotonicNs();
-  }
-
-  /// A checkpoint has changed a large value, which may have lost most of its rows.
-  void changedLargeValue() {
-    isPending = true;
   }
 
   /// Whether to compact now, given that nothing was written since the last checkpoint.

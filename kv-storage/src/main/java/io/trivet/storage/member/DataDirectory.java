@@ -4,6 +4,7 @@ import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.store.StoreFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
@@ -96,7 +97,7 @@ public final class DataDirectory implements Folders, ImagePlace {
   }
 
   private static void copyFile(Path source, Path target) throws IOException {
-    if (source.toString().endsWith(".sst")) {
+    if (StoreFile.holdsRows(source.toString())) {
       try {
         Files.createLink(target, source);
         return;

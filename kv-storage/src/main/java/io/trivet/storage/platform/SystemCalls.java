@@ -59,6 +59,19 @@ public final class SystemCalls {
     }
   }
 
+  /// Makes the C library read and write numbers with a decimal point. The JVM has given it the
+  /// environment's locale.
+  public static void useDecimalPoint() {
+    try (Arena arena = Arena.ofConfined()) {
+      var _ =
+          (long)
+              handle("setlocale", JAVA_LONG, JAVA_INT, ADDRESS)
+                  .invokeExact(Platform.CURRENT.numericLocaleCategory(), arena.allocateFrom("C"));
+    } catch (Throwable e) {
+      throw new AssertionError("setlocale downcall", e);
+    }
+  }
+
   /// The text of a kernel variable of macOS; empty if the system has none of that name.
   static String sysctl(String name) {
     if (Linker.nativeLinker().defaultLookup().find("sysctlbyname").isEmpty()) {

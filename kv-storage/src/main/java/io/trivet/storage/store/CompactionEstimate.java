@@ -9,6 +9,8 @@ import org.rocksdb.SstFileMetaData;
 
 /// About what a compaction of one file into the last level would read and free.
 record CompactionEstimate(long inputBytes, long freedBytes) {
+  private static final long INPUT_BYTES_PER_ROW = 256 << 10;
+
   /// Assumes that each tombstone deletes an average row of the files below. A range tombstone
   /// counts only once, so a file also counts as deleted if its first and last rows are.
   ///
@@ -34,6 +36,11 @@ record CompactionEstimate(long inputBytes, long freedBytes) {
     double share = Math.min(1, (double) file.numDeletions() / Math.max(1, rows));
     return new CompactionEstimate(
         file.size() + bytes, Math.max(deletedFileBytes, (long) (share * bytes)));
+  }
+
+  /// Whether it is cheap enough to find out how many blobs the file's rows replace or delete.
+  boolean isAffordableFor(SstFileMetaData file) {
+    return inputBytes <= RocksSettings.BASE_LEVEL_BYTES + rows(file) * INPUT_BYTES_PER_ROW;
   }
 
   private static boolean isDeleted(RocksDB database, byte[] key) throws RocksDBException {

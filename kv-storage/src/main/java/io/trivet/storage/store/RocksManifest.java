@@ -91,6 +91,11 @@ final class RocksManifest {
   private static int checksum(byte[] bytes, int from, int to) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, from, to - from);
+    return masked(crc);
+  }
+
+  /// A checksum as RocksDB stores it.
+  static int masked(CRC32C crc) {
     return Integer.rotateRight((int) crc.getValue(), MASK_BITS) + MASK_DELTA;
   }
 }

@@ -1,5 +1,6 @@
 package io.trivet.storage.store;
 
+import io.trivet.storage.platform.SystemCalls;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
@@ -35,8 +36,8 @@ final class RocksSettings implements AutoCloseable {
   /// some overflow long before the limit, and each miss reads a file's whole index and filter.
   private static final int LEAST_FILES_PER_SHARD = 1024;
 
-  private static final long FILE_BYTES = 32L << 20;
-  private static final long BASE_LEVEL_BYTES = 128L << 20;
+  static final long FILE_BYTES = 32L << 20;
+  static final long BASE_LEVEL_BYTES = 128L << 20;
 
   /// A checkpoint every 16 MiB of log leaves files of about that size: compacted eight at a time
   /// they cost what four larger ones would.
@@ -52,6 +53,13 @@ final class RocksSettings implements AutoCloseable {
           CompressionType.LZ4_COMPRESSION,
           CompressionType.ZSTD_COMPRESSION);
 
+  /// Rows of this size go to blob files, which have no cache. Pages of collections stay below it,
+  /// unless their elements are that large (ADR 0136).
+  static final int MIN_BLOB_BYTES = 8 << 10;
+
+  /// Persistent: never change, never reuse.
+  static final CompressionType BLOB_COMPRESSION = CompressionType.LZ4_COMPRESSION;
+
   private static final long SYNC_STEP_BYTES = 1 << 20;
   private static final long LOG_FILE_BYTES = 4 << 20;
   private static final long MANIFEST_BYTES = 16 << 20;
@@ -59,6 +67,10 @@ final class RocksSettings implements AutoCloseable {
 
   /// Their threads come on top of the background jobs.
   private static final int MOST_SUBCOMPACTIONS = 4;
+
+  static {
+    SystemCalls.useDecimalPoint(); // RocksDB parses changed options with strtod
+  }
 
   private final BlockCache cache;
   private final WriteBufferManager writeBuffers;
@@ -87,6 +99,10 @@ final class RocksSettings implements AutoCloseable {
         .setMaxOpenFiles(wanted.openFiles())
         .setTableCacheNumshardbits(tableCacheShardBits(wanted.openFiles()))
         .setMaxBackgroundJobs(wanted.backgroundJobs())
+        .setEnableBlobFiles(true)
+        .setMinBlobSize(MIN_BLOB_BYTES)
+        .setBlobFileSize(FILE_BYTES)
+        .setBlobCompressionType(BLOB_COMPRESSION)
         .setTableFormatConfig(tables(blocks));
     shapeLevels(wanted);
     beStrict();

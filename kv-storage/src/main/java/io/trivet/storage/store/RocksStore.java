@@ -4,11 +4,13 @@ import io.trivet.storage.platform.SystemError;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -23,6 +25,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A checkpoint store in RocksDB: one column family, without a write-ahead log of its own.
 ///
@@ -33,6 +37,8 @@ import org.rocksdb.WriteOptions;
 /// that are under way; later ones are refused, and figures are zero.
 final class RocksStore implements CheckpointStore {
 
+  private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
+
   private static final Charset FILE_NAMES =
       Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), StandardCharsets.UTF_8);
 
@@ -40,6 +46,9 @@ final class RocksStore implements CheckpointStore {
 
   /// More would delay the start. They stay open, so RocksDB's own bound of a quarter applies too.
   private static final int MOST_FILES_OPENED = 1024;
+
+  /// A pass may rewrite all tables, so it comes after so many flushes and one more for each MiB.
+  private static final int FLUSHES_PER_PASS = 16;
 
   private static final String TABLE_SUFFIX = ".sst";
   private static final String DUE_BYTES = "rocksdb.estimate-pending-compaction-bytes";
@@ -55,6 +64,8 @@ final class RocksStore implements CheckpointStore {
   private final ReadWriteLock use = new ReentrantReadWriteLock();
   private boolean isClosed;
   private boolean isReclaiming; // the writer's
+  private boolean hasDroppedBlobs; // the writer's
+  private long flushesSincePass; // the writer's
 
   private RocksStore(
       Path directory, RocksSettings settings, RocksDB database, ThreadFactory threads) {
@@ -76,7 +87,9 @@ final class RocksStore implements CheckpointStore {
       database = openWithAllFiles(directory, settings, options.openFiles());
       database =
           database != null ? database : RocksDB.open(settings.options(), directory.toString());
-      return new RocksStore(directory, settings, database, options.threads());
+      RocksStore store = new RocksStore(directory, settings, database, options.threads());
+      store.deleteUnfinishedBlobFiles();
+      return store;
     } catch (RocksDBException e) {
       throw failure(directory, "open", e);
     } finally {
@@ -110,6 +123,25 @@ final class RocksStore implements CheckpointStore {
       }
       settings.options().setMaxOpenFiles(openFiles);
       return null; // the other files may still be readable
+    }
+  }
+
+  /// RocksDB never deletes a blob file without a footer, as a crash or a cancelled compaction
+  /// leaves it. No flush or compaction may be running.
+  private void deleteUnfinishedBlobFiles() {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + BlobFile.SUFFIX)) {
+      Set<String> live = Set.copyOf(names(database.getLiveFiles(false)));
+      for (Path file : files) {
+        try {
+          if (!live.contains(String.valueOf(file.getFileName()))) {
+            BlobFile.check(file, "");
+          }
+        } catch (CorruptStoreException _) {
+          Files.deleteIfExists(file);
+        }
+      }
+    } catch (IOException | RocksDBException e) {
+      LOG.warn("unfinished blob files may stay until the next start reason={}", e.toString());
     }
   }
 
@@ -210,6 +242,7 @@ final class RocksStore implements CheckpointStore {
       }
       database.flush(flushes);
       adjustPace();
+      reclaimBlobsIfDue();
     } catch (RocksDBException e) {
       throw failure(directory, "flush", e);
     } finally {
@@ -217,11 +250,30 @@ final class RocksStore implements CheckpointStore {
     }
   }
 
+  /// RocksDB schedules compactions by the size of tables, in which a blob is only a reference.
+  private void reclaimBlobsIfDue() throws RocksDBException {
+    BlobTotals blobs = BlobTotals.of(database);
+    boolean isPassDue = ++flushesSincePass >= FLUSHES_PER_PASS + (blobs.tableBytes() >> 20);
+    if (hasDroppedBlobs || (isPassDue && blobs.isLargeShare())) {
+      startPass(hasDroppedBlobs);
+    } else if (blobs.isWasteful() && blobs.wastedBytes() >= RocksSettings.FILE_BYTES) {
+      tombstones.requestCollection();
+    }
+  }
+
+  /// {@inheritDoc}
+  ///
+  /// Tables that refer to blobs are left to a compaction, because RocksDB would never count the
+  /// blobs of a deleted table as garbage.
   @Override
   public void dropRange(byte[] from, byte[] to) throws StoreException {
     enter();
     try {
-      database.deleteFilesInRanges(database.getDefaultColumnFamily(), List.of(from, to), false);
+      BlobCatalog blobs = BlobCatalog.of(database);
+      hasDroppedBlobs |= !blobs.files().isEmpty();
+      if (!blobs.isReferencedWithin(from, to)) {
+        database.deleteFilesInRanges(database.getDefaultColumnFamily(), List.of(from, to), false);
+      }
       database.deleteRange(writes, from, to);
     } catch (RocksDBException e) {
       throw failure(directory, "drop of a range", e);
@@ -239,14 +291,25 @@ final class RocksStore implements CheckpointStore {
     flush();
     enter();
     try {
-      compactLevel0At(1);
-      isReclaiming = true;
-      tombstones.request();
+      startPass(true);
     } catch (RocksDBException e) {
       throw failure(directory, "start of compaction", e);
     } finally {
       leave();
     }
+  }
+
+  private void startPass(boolean isEager) throws RocksDBException {
+    isReclaiming = true;
+    hasDroppedBlobs = false;
+    flushesSincePass = 0;
+    compactLevel0At(1);
+    tombstones.request(isEager);
+  }
+
+  /// Whether no space is being freed in the background.
+  boolean hasReclaimed() {
+    return tombstones.isIdle();
   }
 
   private void compactLevel0At(int files) throws RocksDBException {
@@ -326,7 +389,7 @@ final class RocksStore implements CheckpointStore {
   public long check(String file) throws StoreException {
     Path path = directory.resolve(file);
     try {
-      if (file.endsWith(TABLE_SUFFIX)) {
+      if (StoreFile.holdsRows(file)) {
         StoreFile.check(path, CorruptStoreException.WAY_OUT);
         return Files.size(path);
       }
@@ -361,7 +424,7 @@ final class RocksStore implements CheckpointStore {
   private static List<String> names(RocksDB.LiveFiles live) {
     return live.files.stream()
         .map(name -> name.substring(name.lastIndexOf('/') + 1))
-        .filter(name -> name.endsWith(TABLE_SUFFIX) || name.startsWith("MANIFEST-"))
+        .filter(name -> StoreFile.holdsRows(name) || name.startsWith("MANIFEST-"))
         .toList();
   }
 
@@ -380,7 +443,7 @@ final class RocksStore implements CheckpointStore {
         settings.cacheUsage(),
         property("rocksdb.cur-size-all-mem-tables"),
         property("rocksdb.estimate-table-readers-mem"),
-        property("rocksdb.total-sst-files-size"),
+        property("rocksdb.total-sst-files-size") + property("rocksdb.total-blob-file-size"),
         property("rocksdb.estimate-live-data-size"),
         property(DUE_BYTES),
         property("rocksdb.num-running-compactions"),
@@ -402,6 +465,10 @@ final class RocksStore implements CheckpointStore {
     }
     tombstones.close();
     try {
+      if (database.isOwningHandle()) {
+        database.cancelAllBackgroundWork(true);
+        deleteUnfinishedBlobFiles(); // the directory may become an image, whose files are checked
+      }
       database.closeE();
     } catch (RocksDBException e) {
       StoreException failure = failure(directory, "close", e);

@@ -18,8 +18,13 @@ public final class StoreFile {
 
   private StoreFile() {}
 
-  /// Reads a table, or the list of tables, and compares every checksum in it. Other files have
-  /// none, and pass.
+  /// Whether a file of this name is a table or a blob file. Those never change once written.
+  public static boolean holdsRows(String name) {
+    return name.endsWith(".sst") || name.endsWith(BlobFile.SUFFIX);
+  }
+
+  /// Reads a table, a blob file or the list of both, and compares every checksum in it. Other files
+  /// have none, and pass.
   ///
   /// @param wayOut what the reader of the message can do about damage
   /// @throws CorruptStoreException with the name of the file, if it is not as it was written
@@ -27,6 +32,8 @@ public final class StoreFile {
     String name = String.valueOf(file.getFileName());
     if (name.endsWith(".sst")) {
       checkTable(file, name, wayOut);
+    } else if (name.endsWith(BlobFile.SUFFIX)) {
+      BlobFile.check(file, wayOut);
     } else if (name.startsWith("MANIFEST-")) {
       RocksManifest.checkWhole(file, wayOut);
     }

@@ -9,11 +9,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.rocksdb.CompactionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.LevelMetaData;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
@@ -24,6 +27,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// RocksDB moves tombstones down only when their level is full, and weighs each by the average row
 /// of the whole store. Without further writes, the deleted pages of a queue would keep their space.
+///
+/// A compaction only counts the blobs that it drops. A pass therefore also collects blob files: it
+/// rewrites their tables while RocksDB is set to copy the live blobs to new files (ADR 0136).
 ///
 /// Threads: any. During a pass, one thread of its own compacts and another watches the disk.
 final class TombstoneCompaction implements AutoCloseable {
@@ -36,14 +42,21 @@ final class TombstoneCompaction implements AutoCloseable {
   private static final long MIN_FREE_BYTES = 16 << 20;
 
   /// Smaller than usual, because RocksDB allocates the whole of a file before it writes any.
-  private static final long FILE_BYTES = 8 << 20;
+  static final long FILE_BYTES = 8 << 20;
+
+  /// [CompactionPace] does not limit reads of blobs, so a collection pauses between its batches.
+  private static final long COPIED_BYTES_PER_POLL = 1 << 20;
 
   private final RocksDB database;
   private final LongSupplier freeBytes;
   private final ExecutorService threads;
   private final AtomicInteger requests = new AtomicInteger();
+  private final AtomicBoolean isPassRequested = new AtomicBoolean();
+  private final AtomicBoolean isCollectionRequested = new AtomicBoolean();
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile boolean isEnabled;
+  private volatile boolean isEager;
+  private double copiedShare; // the compacting thread's
 
   TombstoneCompaction(RocksDB database, LongSupplier freeBytes, ThreadFactory factory) {
     this.database = database;
@@ -57,7 +70,26 @@ final class TombstoneCompaction implements AutoCloseable {
   }
 
   /// Starts a pass over all files in the background, after any that is running.
-  void request() {
+  ///
+  /// @param eagerly whether to collect blob files even if the store as a whole has little garbage
+  void request(boolean eagerly) {
+    isEager = eagerly;
+    isPassRequested.set(true);
+    start();
+  }
+
+  /// Starts only a collection of blob files, which does not wait for other compactions.
+  void requestCollection() {
+    isCollectionRequested.set(true);
+    start();
+  }
+
+  /// Whether all requests are served.
+  boolean isIdle() {
+    return requests.get() == 0;
+  }
+
+  private void start() {
     if (requests.getAndIncrement() == 0) {
       threads.execute(this::run);
     }
@@ -66,15 +98,23 @@ final class TombstoneCompaction implements AutoCloseable {
   private void run() {
     for (int served = requests.get(); served > 0; served = requests.addAndGet(-served)) {
       try {
-        Set<String> seen = new HashSet<>();
-        boolean hasMore = true;
-        while (hasMore && awaitOtherCompactions()) {
-          hasMore = compactNext(seen);
+        if (isPassRequested.getAndSet(false)) {
+          pass();
         }
+        collectIfRequested();
       } catch (RocksDBException e) {
         LOG.warn("cannot search the checkpoint for deleted rows reason={}", e.getMessage());
       }
     }
+  }
+
+  private void pass() throws RocksDBException {
+    Set<String> seen = new HashSet<>();
+    boolean hasMore = true;
+    while (hasMore && awaitOtherCompactions()) {
+      hasMore = compactNext(seen);
+    }
+    collectBlobs(isEager);
   }
 
   /// They bring the tombstones out of level 0. Returns false if the pass must end.
@@ -88,6 +128,9 @@ final class TombstoneCompaction implements AutoCloseable {
           database.getLongProperty("rocksdb.compaction-pending") == 0
               && database.getLongProperty("rocksdb.num-running-compactions") == 0;
       idlePolls = isIdle ? idlePolls + 1 : 0;
+      if (!isIdle) {
+        collectIfRequested(); // a busy store may never stop compacting
+      }
     }
     return true;
   }
@@ -97,18 +140,22 @@ final class TombstoneCompaction implements AutoCloseable {
   /// @param seen the files that this pass has examined
   boolean compactNext(Set<String> seen) throws RocksDBException {
     List<LevelMetaData> levels = database.getColumnFamilyMetaData().levels();
+    boolean hasManyBlobs = BlobTotals.of(database).isLargeShare();
     for (int level = levels.size() - 2; level > 0; level--) {
       for (SstFileMetaData file : levels.get(level).files()) {
-        if (file.numDeletions() == 0 || closed.getCount() == 0 || !seen.add(file.fileName())) {
+        if ((file.numDeletions() == 0 && !hasManyBlobs)
+            || closed.getCount() == 0
+            || !seen.add(file.fileName())) {
           continue;
         }
         CompactionEstimate estimate =
             CompactionEstimate.of(database, file, levels.subList(level + 1, levels.size()));
         long free = freeBytes.getAsLong();
-        long keptBytes = Math.max(MIN_FREE_BYTES, free / 2);
-        if (estimate.inputBytes() <= MAX_INPUT_PER_FREED_BYTE * estimate.freedBytes()
-            && estimate.outputBytes() <= free - keptBytes) {
-          compact(file, levels.size() - 1, keptBytes);
+        boolean isWorthwhile =
+            estimate.inputBytes() <= MAX_INPUT_PER_FREED_BYTE * estimate.freedBytes()
+                || (hasManyBlobs && estimate.isAffordableFor(file));
+        if (isWorthwhile && estimate.outputBytes() <= free - keptBytes(free)) {
+          compact(file, levels.size() - 1, FILE_BYTES, keptBytes(free));
           return true;
         }
       }
@@ -116,21 +163,96 @@ final class TombstoneCompaction implements AutoCloseable {
     return false;
   }
 
+  private static long keptBytes(long free) {
+    return Math.max(MIN_FREE_BYTES, free / 2);
+  }
+
+  private void collectIfRequested() throws RocksDBException {
+    if (isCollectionRequested.getAndSet(false)) {
+      collectBlobs(false);
+    }
+  }
+
+  /// Collects batches of the blob files that exist now, while that is worthwhile and they fit.
+  void collectBlobs(boolean eagerly) throws RocksDBException {
+    long lastNumber = BlobCatalog.of(database).lastNumber();
+    while (mayCompact()) {
+      BlobTotals totals = BlobTotals.of(database);
+      long free = freeBytes.getAsLong();
+      BlobCatalog batch =
+          BlobCatalog.of(database)
+              .upTo(lastNumber)
+              .nextBatch(totals, eagerly, free - keptBytes(free));
+      if (batch.files().isEmpty() || !collect(batch.lastNumber(), keptBytes(free))) {
+        return;
+      }
+      boolean isBehind = 2 * totals.garbageBytes() > totals.bytes();
+      long polls = isBehind ? 0 : batch.liveBytes() / COPIED_BYTES_PER_POLL;
+      while (polls > 0 && !poll(closed)) {
+        polls--;
+      }
+    }
+  }
+
+  /// Rewrites each table that refers to a blob file up to that number, in its own level.
+  ///
+  /// @return whether those blob files are gone
+  private boolean collect(long lastNumber, long keptBytes) throws RocksDBException {
+    try {
+      while (mayCompact()) {
+        BlobCatalog all = BlobCatalog.of(database);
+        BlobCatalog rest = all.upTo(lastNumber);
+        if (rest.files().isEmpty()) {
+          return true;
+        }
+        LiveFileMetaData table =
+            rest.tables().stream().filter(each -> !each.beingCompacted()).findAny().orElse(null);
+        copyOldestBlobFiles(Math.min(1, (rest.files().size() + 0.5) / all.files().size()));
+        if (table == null
+            ? poll(closed)
+            : !compact(table, table.level(), 2 * RocksSettings.FILE_BYTES, keptBytes)) {
+          break;
+        }
+      }
+      return false;
+    } finally {
+      copyOldestBlobFiles(0);
+    }
+  }
+
+  /// Makes all compactions that start from now on copy the blobs of that share of the files.
+  private void copyOldestBlobFiles(double share) throws RocksDBException {
+    if (share != copiedShare) {
+      copiedShare = share; // in force even if RocksDB cannot write its file of options
+      database.setOptions(
+          MutableColumnFamilyOptions.builder()
+              .setEnableBlobGarbageCollection(share > 0)
+              .setBlobGarbageCollectionAgeCutoff(share)
+              .build());
+    }
+  }
+
+  private boolean mayCompact() {
+    return isEnabled && closed.getCount() > 0;
+  }
+
   /// After an I/O error or corruption, RocksDB fails the store's next write, as for any compaction.
-  private void compact(SstFileMetaData file, int lastLevel, long keptBytes) {
+  private boolean compact(SstFileMetaData file, int level, long fileBytes, long keptBytes) {
     CountDownLatch done = new CountDownLatch(1);
     synchronized (this) {
       if (closed.getCount() == 0) {
-        return;
+        return false;
       }
       threads.execute(() -> abortBelow(keptBytes, done));
     }
     try (CompactionOptions options = new CompactionOptions()) {
-      options.setOutputFileSizeLimit(FILE_BYTES);
+      options.setOutputFileSizeLimit(fileBytes);
       options.setCompression(CompressionType.DISABLE_COMPRESSION_OPTION); // means: the level's
-      database.compactFiles(options, List.of(file.fileName()), lastLevel, 0, null);
+      database.compactFiles(options, List.of(file.fileName()), level, 0, null);
+      return true;
     } catch (RocksDBException e) {
       LOG.info("a compaction of deleted rows ended early reason={}", e.getMessage());
+      return false;
     } finally {
       done.countDown();
     }
@@ -161,7 +283,7 @@ final class TombstoneCompaction implements AutoCloseable {
     synchronized (this) {
       closed.countDown();
     }
-    if (requests.get() > 0) {
+    if (!isIdle()) {
       database.cancelAllBackgroundWork(false);
     }
     threads.close();

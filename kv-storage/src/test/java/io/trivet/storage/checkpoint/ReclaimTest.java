@@ -29,6 +29,10 @@ class ReclaimTest {
       assertThat(reclaimsAfter(node, 10_000)).isEqualTo(2);
       node.flush(0);
       assertThat(reclaimsAfter(node, 10_000)).isEqualTo(3);
+
+      node.set("key0", "any write may replace a large value");
+      assertThat(reclaimsAfter(node, 10_000)).isEqualTo(3);
+      assertThat(reclaimsAfter(node, 300_000)).isEqualTo(4);
     }
   }
 

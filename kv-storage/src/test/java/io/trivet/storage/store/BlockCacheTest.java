@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class BlockCacheTest {
   private static final int ROWS = 200;
-  private static final int ROW_BYTES = 10_000;
+  private static final int ROW_BYTES = 8_000;
 
   private final BlockCache cache = new BlockCache(16 << 20);
 

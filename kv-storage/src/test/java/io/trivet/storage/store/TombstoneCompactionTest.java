@@ -101,6 +101,32 @@ final class TombstoneCompactionTest {
     assertThat(fileBytes()).isLessThan(before - 500_000);
   }
 
+  @Test
+  void overwrittenBlobsAreFoundAndCollectedWithinTheFreeSpace() throws RocksDBException {
+    for (int file = 0; file < 4; file++) {
+      for (int i = 0; i < 100; i++) {
+        database.put(key(StoreKey.PIECE, 4 * i + file), value(10_000));
+      }
+      flushTo(6);
+    }
+    for (int i = 0; i < 200; i++) {
+      database.put(key(StoreKey.PIECE, i), value(1));
+    }
+    flushTo(5);
+    assertThat(compact(() -> AMPLE)).isTrue();
+    assertThat(collectBlobs((16 << 20) + 400_000).bytes()).isGreaterThan(4_000_000);
+    assertThat(collectBlobs((16 << 20) + 600_000).bytes()).isLessThan(2_100_000);
+    assertThat(database.getOptions().enableBlobGarbageCollection()).isFalse();
+  }
+
+  private BlobTotals collectBlobs(long freeBytes) throws RocksDBException {
+    try (var compaction = new TombstoneCompaction(database, () -> freeBytes, Thread::new)) {
+      compaction.enable(true);
+      compaction.collectBlobs(true);
+    }
+    return BlobTotals.of(database);
+  }
+
   /// Only a store above 128 MiB has a level between the first and the last.
   @Test
   @Tag("servers")
@@ -108,7 +134,7 @@ final class TombstoneCompactionTest {
     Path path = folder.resolve("large");
     try (RocksStore store = RocksStore.open(path, RocksOptions.defaults(), true)) {
       put(store, StoreKey.ENTRY, 500_000, 100);
-      put(store, StoreKey.ROW, 15_000, 8192);
+      put(store, StoreKey.ROW, 15_000, 8000);
       reclaimUntil(store, () -> store.figures().pendingCompactionBytes() == 0);
       assertThat(store.figures().fileBytes()).isGreaterThan(160 << 20);
       StoreBatch batch = new StoreBatch();
@@ -123,7 +149,7 @@ final class TombstoneCompactionTest {
     try (RocksStore store = RocksStore.open(path, RocksOptions.defaults(), false)) {
       reclaimUntil(store, () -> store.figures().fileBytes() < 80 << 20);
       assertThat(store.get(key(StoreKey.ROW, 13_999))).isNull();
-      assertThat(store.get(key(StoreKey.ROW, 14_000))).hasSize(8192);
+      assertThat(store.get(key(StoreKey.ROW, 14_000))).hasSize(8000);
     }
   }
 
