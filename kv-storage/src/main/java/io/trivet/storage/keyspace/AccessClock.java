@@ -17,6 +17,10 @@ public final class AccessClock {
   private static final long MINUTE_MS = 60_000;
   private static final long MOST_IDLE_MS = 11 * 24 * 60 * MINUTE_MS;
 
+  /// Another thread may use an entry after the caller has read the time. Without this margin the
+  /// difference would wrap around, and the newest entry would be evicted first.
+  private static final long MAX_AHEAD_MS = MINUTE_MS;
+
   private volatile boolean countsFrequency;
   private volatile int logFactor = 10;
   private volatile int decayMinutes = 1;
@@ -87,15 +91,21 @@ public final class AccessClock {
   /// Milliseconds since the last access, to 64 ms.
   public long idleMs(int access, long nowMs) {
     if (countsFrequency) {
-      return ((minutes(nowMs) - (access >>> 8)) & 0xFFFF) * MINUTE_MS;
+      return idleMinutes(access, nowMs) * MINUTE_MS;
     }
-    return (long) ((step(nowMs) - access) & MASK) << STEP_SHIFT;
+    int steps = (step(nowMs) - access) & MASK;
+    return steps > MASK - step(MAX_AHEAD_MS) ? 0 : (long) steps << STEP_SHIFT;
+  }
+
+  private static int idleMinutes(int access, long nowMs) {
+    int elapsed = (minutes(nowMs) - (access >>> 8)) & 0xFFFF;
+    return elapsed > 0xFFFF - minutes(MAX_AHEAD_MS) ? 0 : elapsed;
   }
 
   /// The access counter after decay.
   public int frequency(int access, long nowMs) {
     int decay = decayMinutes;
-    int elapsed = (minutes(nowMs) - (access >>> 8)) & 0xFFFF;
+    int elapsed = idleMinutes(access, nowMs);
     int periods = decay == 0 ? 0 : elapsed / decay;
     return Math.max(0, (access & 0xFF) - periods);
   }
