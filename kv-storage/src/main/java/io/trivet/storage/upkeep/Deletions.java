@@ -7,6 +7,7 @@ import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.upkeep.EvictionSource.Pool;
 import io.trivet.storage.upkeep.EvictionSource.Victim;
 import io.trivet.storage.upkeep.KeyDeleter.Deleted;
 import java.util.ArrayList;
@@ -204,11 +205,12 @@ public final class Deletions {
     if (evictInParallel(random, nowMs, flushedBytes)) {
       return Outcome.EVICTED;
     }
+    Pool pool = source.pool(random, nowMs);
     int delayed = 0;
     for (int i = 0; i < KEYS_AT_ONCE; i++) {
       Outcome outcome =
           log.hasRoom(KeyDeleter.FRAME_BYTES)
-              ? evictOne(random, nowMs, flushedBytes)
+              ? evictOne(pool, random, nowMs, flushedBytes)
               : Outcome.DONE;
       delayed = outcome == Outcome.DELAYED ? delayed + 1 : 0;
       if (outcome == Outcome.DONE || outcome == Outcome.STUCK || delayed == MOST_FAILED_UNLOADS) {
@@ -240,25 +242,26 @@ public final class Deletions {
     return results.stream().anyMatch(result -> result.size() == KEYS_AT_ONCE);
   }
 
-  private Outcome evictOne(RandomGenerator random, long nowMs, long flushedBytes) {
+  private Outcome evictOne(Pool pool, RandomGenerator random, long nowMs, long flushedBytes) {
     boolean isShort = freeBytes() + flushedBytes < 0;
     boolean hasManyCollections = evictor.hasManyCollections();
     if (!isShort && !(hasManyCollections && flushedBytes == 0)) {
       return Outcome.DONE;
     }
     if (hasManyCollections && !doCollectionsStay) {
-      Outcome outcome = evictBest(random, nowMs, true);
+      Outcome outcome = evictBest(pool, random, nowMs, true);
       if (outcome != Outcome.STUCK) {
         return outcome;
       }
       doCollectionsStay = true;
       evictor.collectionsStay(nowMs);
     }
-    return isShort ? evictBest(random, nowMs, false) : Outcome.STUCK;
+    return isShort ? evictBest(pool, random, nowMs, false) : Outcome.STUCK;
   }
 
-  private Outcome evictBest(RandomGenerator random, long nowMs, boolean onlyCollections) {
-    Victim victim = choose(random, nowMs, onlyCollections);
+  private Outcome evictBest(
+      Pool pool, RandomGenerator random, long nowMs, boolean onlyCollections) {
+    Victim victim = choose(pool, random, nowMs, onlyCollections);
     if (victim == null) {
       return !onlyCollections && source.hasCandidates(evictor.policy())
           ? Outcome.DONE
@@ -276,13 +279,17 @@ public final class Deletions {
     return freed > 0 ? Outcome.EVICTED : Outcome.DELAYED;
   }
 
-  private @Nullable Victim choose(RandomGenerator random, long nowMs, boolean onlyCollections) {
+  private @Nullable Victim choose(
+      Pool pool, RandomGenerator random, long nowMs, boolean onlyCollections) {
     EvictionPolicy policy = evictor.policy();
     UnusedKeys unused = onlyCollections ? unusedCollections : unusedKeys;
     Victim victim = policy == EvictionPolicy.VOLATILE_TTL ? null : unused.next(policy, nowMs);
-    return victim != null
-        ? victim
-        : source.next(policy, evictor.samples(), random, nowMs, onlyCollections);
+    if (victim != null) {
+      return victim;
+    }
+    return onlyCollections
+        ? source.next(policy, evictor.samples(), random, nowMs, true)
+        : pool.next(policy, evictor.samples());
   }
 
   private void hurryCheckpoint(long nowMs, boolean isUrgent) {

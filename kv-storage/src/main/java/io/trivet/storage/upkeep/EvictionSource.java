@@ -11,6 +11,8 @@ import io.trivet.storage.table.Space;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.PagedForm;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,11 @@ public final class EvictionSource {
 
   /// So many wait for memory together.
   private static final int RECORDS_AT_ONCE = 16;
+
+  private static final int MAX_POOLED_KEYS = 16;
+
+  /// A pool holds copies of its keys on the heap, so a longer key ends the pooling of its sample.
+  private static final int MAX_POOLED_KEY_BYTES = 4096;
 
   private final Keyspace keyspace;
 
@@ -58,22 +65,30 @@ public final class EvictionSource {
       RandomGenerator random,
       long nowMs,
       boolean onlyCollections) {
-    Sample sample = new Sample(policy, samples, random, nowMs, onlyCollections);
-    int first = random.nextInt(Slot.COUNT);
+    return fill(new Sample(policy, samples, 1, random, nowMs, onlyCollections)).take();
+  }
+
+  /// A source of victims for one uninterrupted series of evictions.
+  Pool pool(RandomGenerator random, long nowMs) {
+    return new Pool(random, nowMs);
+  }
+
+  private Sample fill(Sample sample) {
+    int first = sample.random.nextInt(Slot.COUNT);
     gather(sample, first, false);
-    if (sample.best == null && hasCandidates(policy)) {
+    if (sample.best.isEmpty() && hasCandidates(sample.policy)) {
       gather(sample, first, true);
     }
-    return sample.best;
+    return sample;
   }
 
   /// The best of a sample if its rank is higher than `rank`, else null. A rank is that of the
   /// access clock, or the negated expiry.
   @Nullable Victim before(
       long rank, EvictionPolicy policy, int samples, RandomGenerator random, long nowMs) {
-    Sample sample = new Sample(policy, samples, random, nowMs, false);
+    Sample sample = new Sample(policy, samples, 1, random, nowMs, false);
     gather(sample, random.nextInt(Slot.COUNT), true);
-    return sample.bestRank > rank ? sample.best : null;
+    return !sample.best.isEmpty() && sample.best.getFirst().rank > rank ? sample.take() : null;
   }
 
   /// @param isExhaustive whether it waits for locks and searches whole tables. With one hash tag,
@@ -193,13 +208,48 @@ public final class EvictionSource {
     return bytes + Math.max(value.residentBytes(), value.contentBytes());
   }
 
-  /// The keys compared so far, of which the best is kept.
+  /// Takes several victims from each sample. The best k of `samples * (k + 1) / 2` keys have the
+  /// same mean rank as the best one of `samples`, so a victim costs about half the comparisons.
+  ///
+  /// It does not notice a read of a pooled key, and so must not outlive its series. Threads: one.
+  final class Pool {
+    private final RandomGenerator random;
+    private final long nowMs;
+    private @Nullable Sample sample;
+    private int taken;
+
+    private Pool(RandomGenerator random, long nowMs) {
+      this.random = random;
+      this.nowMs = nowMs;
+    }
+
+    /// As [EvictionSource#next]. Samples grow with the series, because its end wastes the last one.
+    @Nullable Victim next(EvictionPolicy policy, int samples) {
+      taken++;
+      Victim victim = sample == null || sample.policy != policy ? null : sample.take();
+      if (victim != null) {
+        return victim;
+      }
+      int victims = Math.clamp(taken / 2, 1, MAX_POOLED_KEYS);
+      sample = fill(new Sample(policy, samples, victims, random, nowMs, false));
+      return sample.take();
+    }
+  }
+
+  private record Candidate(long rank, Victim victim) {}
+
+  /// The keys compared so far, of which the best are kept.
   private final class Sample {
     private final EvictionPolicy policy;
+    private final int samples;
     private final int size;
     private final RandomGenerator random;
     private final long nowMs;
     private final boolean onlyCollections;
+
+    /// The highest rank first.
+    private final List<Candidate> best = new ArrayList<>();
+
     private final long[] records = new long[RECORDS_AT_ONCE];
 
     /// Of what was read, so that the compiler cannot leave the reads out.
@@ -207,20 +257,33 @@ public final class EvictionSource {
     private int touched;
 
     private int seen;
-    private long bestRank;
-    private @Nullable Victim best;
+    private int victims;
+    private int taken;
 
     Sample(
         EvictionPolicy policy,
-        int size,
+        int samples,
+        int victims,
         RandomGenerator random,
         long nowMs,
         boolean onlyCollections) {
       this.policy = policy;
-      this.size = policy.order() == EvictionPolicy.Order.NONE ? 1 : size;
+      this.samples = samples;
+      this.victims = victims;
+      this.size = policy.order() == EvictionPolicy.Order.NONE ? 1 : keysFor(victims);
       this.random = random;
       this.nowMs = nowMs;
       this.onlyCollections = onlyCollections;
+    }
+
+    private int keysFor(int count) {
+      return Math.clamp(samples * (count + 1L) / 2, 1, Integer.MAX_VALUE);
+    }
+
+    /// The next victim, or null. A sample that found too few keys gives fewer.
+    @Nullable Victim take() {
+      boolean hasNext = taken < best.size() && (taken == 0 || keysFor(taken + 1) <= seen);
+      return hasNext ? best.get(taken++).victim : null;
     }
 
     boolean isComplete() {
@@ -241,7 +304,6 @@ public final class EvictionSource {
           onlyCollections || isExhaustive
               ? table.cellCount()
               : Math.min(CELLS_AT_ONCE, table.cellCount());
-      long better = 0;
       for (int i = 0; i < cells && !isComplete(); ) {
         int count = 0;
         for (; i < cells && count < Math.min(records.length, size - seen); i++) {
@@ -251,23 +313,27 @@ public final class EvictionSource {
         }
         touched = RecordDescriptor.touchHeaders(records, count);
         for (int r = 0; r < count; r++) {
-          if (mayGo(keyspace, table, records[r], policy, onlyCollections) && isBest(records[r])) {
-            better = records[r];
+          if (mayGo(keyspace, table, records[r], policy, onlyCollections)) {
+            compare(table, database, records[r]);
           }
         }
       }
-      if (better != 0) {
-        best = victim(table, database, better);
-      }
     }
 
-    private boolean isBest(long record) {
+    private void compare(SlotTable table, int database, long record) {
+      seen++;
       long rank = rank(record);
-      if (seen++ > 0 && rank <= bestRank) {
-        return false;
+      int at = best.size();
+      while (at > 0 && best.get(at - 1).rank < rank) {
+        at--;
       }
-      bestRank = rank;
-      return true;
+      if (at < victims) {
+        best.add(at, new Candidate(rank, victim(table, database, record)));
+        victims = RecordDescriptor.keyLength(record) > MAX_POOLED_KEY_BYTES ? 1 : victims;
+        while (best.size() > victims) {
+          best.removeLast();
+        }
+      }
     }
 
     private long rank(long record) {

@@ -41,10 +41,10 @@ final class KeyDeleter {
   /// otherwise each thread would delete a large key where one is enough.
   List<Deleted> delete(EvictionShare share, int mostKeys, long nowMs) {
     List<Deleted> all = new ArrayList<>();
+    EvictionSource.Pool pool = source.pool(share.random(), nowMs);
     long rest = share.bytes();
     for (int i = 0; i < 2 * mostKeys && all.size() < mostKeys && log.hasRoom(FRAME_BYTES); i++) {
-      Victim victim =
-          source.next(evictor.policy(), evictor.samples(), share.random(), nowMs, false);
+      Victim victim = pool.next(evictor.policy(), evictor.samples());
       if (victim == null || victim.bytes() > rest) {
         break;
       }

@@ -23,6 +23,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The policies of a cache: which keys are deleted, how many, and when no more may come.
 class DeletionsTest {
@@ -43,6 +46,43 @@ class DeletionsTest {
       assertThat(present(node, KEYS / 2, KEYS)).isBetween(KEYS / 5, KEYS * 2 / 5);
       assertThat(keyspace(node).evictedKeys()).isEqualTo(KEYS - keyspace(node).size(0));
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ALLKEYS_LRU", "ALLKEYS_LFU"})
+  void sparesKeysThatAreUsedAfterAStepHasReadTheTime(EvictionPolicy policy) throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      keyspace(node).accessClock().countFrequency(policy == EvictionPolicy.ALLKEYS_LFU, 0, 1);
+      fill(node);
+      node.clock.advanceMs(120_000 - node.clock.wallMs() % 60_000 - 50);
+      long stepMs = node.clock.wallMs();
+      node.clock.advanceMs(100);
+      for (int i = 0; i < 3; i++) {
+        read(node, 0, KEYS / 4);
+      }
+      var pool = new EvictionSource(keyspace(node)).pool(new SplittableRandom(7), stepMs);
+      for (int i = 0; i < 50; i++) {
+        assertThat(number(pool.next(policy, 16).key())).isGreaterThanOrEqualTo(KEYS / 4);
+      }
+    }
+  }
+
+  /// A sample of 200 asks for more keys than there are.
+  @ParameterizedTest
+  @ValueSource(ints = {16, 200})
+  void pooledVictimsRankAsHighAsTheBestOfASample(int samples) throws IOException {
+    try (SimCheckpoint node = filled()) {
+      var pool = new EvictionSource(keyspace(node)).pool(new SplittableRandom(7), 0);
+      int sum = 0;
+      for (int i = 0; i < 1_000; i++) {
+        sum += number(pool.next(EvictionPolicy.VOLATILE_TTL, samples).key());
+      }
+      assertThat(sum / 1_000.0).isLessThan(1.2 * KEYS / samples);
+    }
+  }
+
+  private static int number(Bytes key) {
+    return Integer.parseInt(key.toString().substring("key:".length()));
   }
 
   @Test
