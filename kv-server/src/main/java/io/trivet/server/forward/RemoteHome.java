@@ -4,8 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.trivet.server.acl.OnBehalf;
 import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.BlockingHandler;
+import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.ScriptHandler;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.crossshard.call.PipelineBatch;
 import io.trivet.server.crossshard.call.SplitQueue;
 import io.trivet.server.crossshard.call.UntrackedKeys;
@@ -24,6 +26,7 @@ import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Sends a request across shards to its home on another node, and answers the client (ADR 0096).
 ///
@@ -95,16 +98,31 @@ final class RemoteHome {
         tracker != null && tracker.notesReads()
             ? keys(commands, CommandTraits::isTracked)
             : List.of();
+    Call call = command.spec().parse(command.request());
     return ownLane.awaitAtHome(
         home,
-        command.spec().parse(command.request()),
+        call,
         reply -> {
+          if (call.spec().strategy() instanceof ShardStrategy.FirstReady) {
+            client.router().popped(call, poppedKey(reply), reply.readableBytes());
+          }
           if (tracker != null && !read.isEmpty()) {
             pending.keepPlace();
             tracker.pass(read);
           }
           answer(commands, reply);
         });
+  }
+
+  /// The first element of a pop's reply; null for an error or a timeout.
+  private static @Nullable Bytes poppedKey(ByteBuf encoded) {
+    WholeReply reply = new WholeReply(encoded.duplicate());
+    if (!reply.isArray() || reply.number() <= 0) {
+      return null;
+    }
+    byte[] key = new byte[(int) reply.number()];
+    reply.bytes().readBytes(key);
+    return Bytes.of(key);
   }
 
   private void replied(Lane lane, List<Transaction.Queued> commands, WholeReply reply) {

@@ -1,20 +1,24 @@
 package io.trivet.server.route;
 
 import io.trivet.raft.SlotRange;
+import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.config.ClusterOptions;
+import io.trivet.server.resp.Request;
 import io.trivet.server.session.LocalMember;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.ShardFacts;
+import io.trivet.storage.value.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The origin of the present request of a node port's client.
 ///
 /// Threads: the session's event loop.
-record ClientOrigin(Session session, LocalShards members, InFlight inFlight, WrittenShards written)
+record ClientOrigin(
+    Session session, LocalShards members, InFlight inFlight, WrittenShards written, ReadyKeys ready)
     implements Origin {
 
   @Override
@@ -68,6 +72,11 @@ record ClientOrigin(Session session, LocalShards members, InFlight inFlight, Wri
   @Override
   public boolean alwaysForwards() {
     return !session.isOnOwnPort();
+  }
+
+  @Override
+  public @Nullable Bytes expectedSource(CommandSpec spec, Request request) {
+    return ready.expectedSource(spec, request);
   }
 
   @Override

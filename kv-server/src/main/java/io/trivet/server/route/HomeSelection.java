@@ -9,6 +9,7 @@ import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.ShardFacts;
+import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,10 @@ record HomeSelection(ClusterFacts facts, Origin origin) {
     if (!facts.coversAllSlots()) {
       return null;
     }
+    Bytes source = origin.expectedSource(spec, request);
+    if (source != null) {
+      return to(Objects.requireNonNull(facts.ofSlot(facts.rules().slotOf(source))));
+    }
     List<Integer> writes = CrossShardRules.slots(spec, request, transaction, true, facts.rules());
     List<Integer> slots =
         writes.isEmpty()
@@ -30,6 +35,10 @@ record HomeSelection(ClusterFacts facts, Origin origin) {
     if (localCoordinator(home) == null && !writes.stream().allMatch(home.range()::contains)) {
       home = Objects.requireNonNullElse(anyWritableLocalShard(), home);
     }
+    return to(home);
+  }
+
+  private Route to(ShardFacts home) {
     LocalMember local = localCoordinator(home);
     return new Route.Coordinate(home, local == null ? null : Route.Local.of(local));
   }

@@ -1,6 +1,7 @@
 package io.trivet.server.route;
 
 import io.trivet.raft.SlotRange;
+import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.resp.Request;
@@ -11,7 +12,9 @@ import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
+import io.trivet.storage.value.Bytes;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Routes the requests of one client of the node port: [Placement] says where, and [PipelineOrder]
 /// when.
@@ -31,7 +34,7 @@ final class NodePortRouter {
   NodePortRouter(Session session, LocalShards members, InFlight inFlight) {
     this.session = session;
     this.cluster = Objects.requireNonNull(members.own().server().cluster());
-    this.origin = new ClientOrigin(session, members, inFlight, written);
+    this.origin = new ClientOrigin(session, members, inFlight, written, new ReadyKeys());
     this.order = new PipelineOrder(session, inFlight, members.own().server().config());
   }
 
@@ -42,6 +45,11 @@ final class NodePortRouter {
 
   void wroteTo(int shard) {
     written.add(shard);
+  }
+
+  /// See [Router#popped].
+  void popped(Call pop, @Nullable Bytes source, long replyBytes) {
+    origin.ready().popped(pop, source, replyBytes);
   }
 
   /// Most requests have one key, and need none of the checks for several shards.

@@ -1,9 +1,12 @@
 package io.trivet.server.route;
 
+import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.RequestPolicy;
+import io.trivet.server.resp.Request;
 import io.trivet.server.session.LocalMember;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
+import io.trivet.storage.value.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,11 @@ interface Origin {
   /// Whether the request leaves its session even for a primary on this node.
   default boolean alwaysForwards() {
     return false;
+  }
+
+  /// See [ReadyKeys#expectedSource].
+  default @Nullable Bytes expectedSource(CommandSpec spec, Request request) {
+    return null;
   }
 
   /// Whether this node can publish the messages of a transaction whose data are elsewhere.

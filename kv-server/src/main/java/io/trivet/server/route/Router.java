@@ -1,6 +1,7 @@
 package io.trivet.server.route;
 
 import io.trivet.raft.SlotRange;
+import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.reply.CommandError;
@@ -15,6 +16,7 @@ import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.ServingState;
+import io.trivet.storage.value.Bytes;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -73,6 +75,15 @@ public final class Router {
   /// A request of the node port's client has written to a shard that [#route] did not name.
   public void wroteTo(int shard) {
     forwarding().wroteTo(shard);
+  }
+
+  /// A blocking pop from the first ready key of several shards has been answered.
+  ///
+  /// @param source the key that it has popped from; null after a timeout or an error
+  public void popped(Call pop, @Nullable Bytes source, long replyBytes) {
+    if (nodePort != null) {
+      nodePort.popped(pop, source, replyBytes);
+    }
   }
 
   /// Routes a request again that a shard did not execute, because a split has changed its slots.

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.cluster.Maps;
+import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigAccess;
@@ -16,6 +17,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.Signpost;
 import io.trivet.server.session.Transaction;
+import io.trivet.storage.value.Bytes;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Objects;
@@ -179,6 +181,37 @@ final class RouterTest {
     node.inFlight.shard = busyShard;
 
     assertThat(route(node.nodePort(), lines)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          foo       | BLPOP bar c foo 0       | coordinate 3 remote
+          foo       | BLMPOP 0 2 bar foo LEFT | coordinate 3 remote
+          foo       | BLPOP bar c 0           | coordinate 1 local
+          foo       | LMPOP 2 bar foo LEFT    | coordinate 1 local
+          foo       | BLMPOP 0 9 bar foo LEFT | local 1
+          foo c     | BLPOP bar c foo 0       | coordinate 2 remote
+          foo c     | BLPOP bar foo c 0       | coordinate 3 remote
+          c foo     | BLPOP bar c foo 0       | coordinate 3 remote
+          foo bar   | BLPOP bar c foo 0       | coordinate 1 local
+          foo nil   | BLPOP bar c foo 0       | coordinate 1 local
+          large foo | BLPOP bar c foo 0       | coordinate 1 local
+          """)
+  void aBlockingPopGoesToItsFirstKeyThatHadElements(String sources, String line, String expected) {
+    Maps.allowCrossShard(node.table);
+    node.startCoordinator(1);
+    Signpost client = node.nodePort();
+    Request pop = Request.of("BLPOP", "bar", "c", "foo", "large", "0");
+    Call call = Objects.requireNonNull(RouterFixture.COMMANDS.find(pop)).parse(pop);
+    for (String source : sources.split(" ", -1)) {
+      int replyBytes = source.equals("large") ? ReadyKeys.MAX_REPLY_BYTES + 1 : 30;
+      client.router().popped(call, source.equals("nil") ? null : Bytes.utf8(source), replyBytes);
+    }
+
+    assertThat(route(client, line)).isEqualTo(expected);
   }
 
   @ParameterizedTest

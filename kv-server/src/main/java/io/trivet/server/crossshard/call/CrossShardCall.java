@@ -5,10 +5,12 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.Permissions;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.crossshard.host.RunningShard;
 import io.trivet.server.crossshard.protocol.RequestMemory;
 import io.trivet.server.crossshard.step.Caller;
 import io.trivet.server.crossshard.strategy.Answer;
+import io.trivet.server.crossshard.strategy.Merging;
 import io.trivet.server.crossshard.strategy.ReceivedRequest;
 import io.trivet.server.crossshard.strategy.RunningCommand;
 import io.trivet.server.execute.Client;
@@ -18,11 +20,13 @@ import io.trivet.server.receipt.Receipt;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.reply.ReplySize;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.view.ServerAccess;
+import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -303,6 +307,9 @@ final class CrossShardCall {
       close(); // as on a forwarding connection, see ADR 0064
       return;
     }
+    if (blocking != null && spec.strategy() instanceof ShardStrategy.FirstReady) {
+      client.router().popped(blocking, poppedKey(reply), ReplySize.bytes(reply));
+    }
     session.reply(reply, 0);
     if (scripts.untracked != null) {
       scripts.untracked.invalidate();
@@ -313,6 +320,11 @@ final class CrossShardCall {
       session.closeAfterReply();
     }
     client.resume();
+  }
+
+  private static @Nullable Bytes poppedKey(Reply reply) {
+    List<? extends Reply> elements = Merging.elements(reply);
+    return !elements.isEmpty() && elements.getFirst() instanceof Reply.Bulk(Bytes key) ? key : null;
   }
 
   /// The wait of a blocking command is no execution time.

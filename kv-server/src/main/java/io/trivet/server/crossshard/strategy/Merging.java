@@ -61,7 +61,7 @@ public final class Merging {
   }
 
   /// The elements of an aggregate; none for any other reply.
-  static List<? extends Reply> elements(Reply reply) {
+  public static List<? extends Reply> elements(Reply reply) {
     return switch (reply) {
       case Reply.Aggregate aggregate -> aggregate.elements();
       case Reply.Bulks bulks -> bulks.elements().stream().map(Reply::bulkOrAbsent).toList();
