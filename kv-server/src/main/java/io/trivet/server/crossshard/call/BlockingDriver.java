@@ -1,84 +1,91 @@
 package io.trivet.server.crossshard.call;
 
 import io.trivet.server.command.Call;
-import io.trivet.server.crossshard.strategy.ScriptRounds;
 import io.trivet.server.crossshard.strategy.ScriptRounds.Command;
-import io.trivet.server.execute.ErrorReplies;
-import io.trivet.server.reply.ErrorText;
+import io.trivet.server.crossshard.strategy.SharedScript.Progress;
+import io.trivet.server.crossshard.strategy.SharedScript.Returned;
+import io.trivet.server.crossshard.strategy.SharedScript.Waiting;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.script.Script;
 import io.trivet.server.script.ScriptFlag;
-import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a script on a thread of its own, which blocks during each round (ADR 0098).
+/// Runs one script of a [ScriptPipeline], whose thread blocks during each round (ADR 0098).
 ///
 /// Threads: that thread; [#abandon] from any.
 final class BlockingDriver implements ScriptDriver {
+  final Call call;
+  final CrossShardScript running;
+
   private final CrossShardScripts owner;
-  private final ScriptRounds rounds;
-  private final Call call;
+  private final ScriptPipeline pipeline;
   private final ScriptBatches batches;
   private final KillSwitch killSwitch;
   private @Nullable Script script;
   private boolean hasRound;
+  private Progress progress = new Returned(Reply.NONE);
 
-  BlockingDriver(CrossShardScripts owner, ScriptRounds rounds, Call call) {
+  /// @param newScript makes the call's script for this driver
+  BlockingDriver(
+      CrossShardScripts owner,
+      ScriptPipeline pipeline,
+      Call call,
+      Function<ScriptDriver, CrossShardScript> newScript) {
     this.owner = owner;
-    this.rounds = rounds;
+    this.pipeline = pipeline;
     this.call = call;
-    this.batches = new ScriptBatches(rounds, owner.shardThread);
+    this.batches = pipeline.batches;
     this.killSwitch = new KillSwitch(owner.server, call.request());
+    this.running = newScript.apply(this);
   }
 
-  /// Runs the call, and then at most one callback on the shard's thread.
-  void run(CrossShardScript running, Consumer<Reply> done, Consumer<Reply> failed) {
-    try {
-      batches.onShardThread(outcome(running, done, failed));
-    } catch (CancellationException | RejectedExecutionException abandoned) {
-      // The request has moved on, or the node is stopping.
-    }
+  /// Runs the script until it has its [#reply], or has [#deferred] commands.
+  void start() {
+    advance(running::start);
   }
 
-  /// Runs the call, and returns what the shard's thread does next.
-  private Runnable outcome(CrossShardScript running, Consumer<Reply> done, Consumer<Reply> failed) {
-    try {
-      Reply reply = reply(running);
-      running.tellAll();
-      if (script != null) {
-        owner.recordRun(call, running.isSmall());
-      }
-      if (killSwitch.isKilled()) {
-        Reply error = reply instanceof Reply.Failure ? reply : Reply.error(ErrorText.SCRIPT_KILLED);
-        return () -> failed.accept(error);
-      }
-      return () -> done.accept(reply);
-    } catch (CancellationException | RejectedExecutionException abandoned) {
-      throw abandoned;
-    } catch (CallLog.DivergedException _) {
-      var _ = owner.stopPredicting();
-      return rounds::restart;
-    } catch (RuntimeException e) {
-      if (e instanceof NoRoomException need && need.isBudgetContended()) {
-        return rounds::restartWithMemory;
-      }
-      Reply error = ErrorReplies.reply(e, call.spec().name());
-      return owner.stopPredicting() ? rounds::restart : () -> failed.accept(error);
-    }
+  /// The same, with the replies to those commands.
+  void resume(List<Reply> replies) {
+    hasRound = true;
+    killSwitch.arm(Objects.requireNonNull(script));
+    advance(() -> running.resume(replies));
   }
 
-  private Reply reply(CrossShardScript running) {
+  private void advance(Supplier<Reply> passes) {
     try {
-      return running.start();
+      progress = new Returned(passes.get());
+    } catch (EndOfPass end) {
+      progress = end.progress;
     } finally {
       killSwitch.disarm();
+    }
+  }
+
+  /// The commands that the pipeline must send for it; empty once it has ended.
+  List<Command> deferred() {
+    return progress instanceof Waiting waiting ? waiting.commands() : List.of();
+  }
+
+  /// Whether it needs the replies to those before it can return.
+  boolean isSuspended() {
+    return progress instanceof Waiting waiting && !waiting.isLast();
+  }
+
+  /// [Reply#NONE] until it has ended.
+  Reply reply() {
+    return progress instanceof Returned(Reply reply) ? reply : Reply.NONE;
+  }
+
+  /// Passes its last run to statistics and monitors.
+  void report() {
+    running.tellAll();
+    if (script != null) {
+      owner.recordRun(call, running.isSmall());
     }
   }
 
@@ -90,6 +97,11 @@ final class BlockingDriver implements ScriptDriver {
 
   @Override
   public List<Reply> execute(List<Command> commands, boolean isLast) {
+    if (pipeline.defers(isLast)) {
+      throw running.isResumable()
+          ? new EndOfPass(new Waiting(commands, isLast))
+          : new CallLog.DivergedException(true);
+    }
     boolean allowsOom = Objects.requireNonNull(script).has(ScriptFlag.ALLOW_OOM);
     return round(() -> batches.execute(commands, allowsOom, isLast));
   }

@@ -84,7 +84,7 @@ final class CallLog {
   }
 
   private final Shards shards;
-  private final ReplyHints hints;
+  private final ReplyPredictor predictor;
   private final ReadPrefetch prefetch;
   private final List<Entry> entries = new ArrayList<>();
   private final List<Entry> deferred = new ArrayList<>();
@@ -101,10 +101,10 @@ final class CallLog {
   private boolean isMisled;
 
   /// @param mayPredict false for a script that cannot be run twice unnoticed
-  CallLog(Shards shards, ReplyHints hints, boolean mayPredict) {
+  CallLog(Shards shards, ReplyPredictor predictor, boolean mayPredict) {
     this.shards = shards;
-    this.hints = hints;
-    this.prefetch = new ReadPrefetch(hints);
+    this.predictor = predictor;
+    this.prefetch = new ReadPrefetch(predictor.hints());
     this.isPredicting = mayPredict;
   }
 
@@ -139,7 +139,7 @@ final class CallLog {
     beforeNewCall();
     if (!isPredicting) {
       Reply reply = shards.execute(List.of(command), false).getFirst();
-      hints.record(site, reply);
+      predictor.record(command, site, reply);
       return reply;
     }
     if (prefetch.isRunningAhead()) {
@@ -150,7 +150,7 @@ final class CallLog {
       answer(add(new Entry(command, site, null)), prefetched);
       return prefetched;
     }
-    Reply predicted = hints.predict(site);
+    Reply predicted = predictor.predict(command, site);
     if (predicted == null && prefetch.begin(command, site)) {
       hasPredicted = true;
       return guess(command, site);
@@ -307,7 +307,7 @@ final class CallLog {
       Entry entry = deferred.get(i);
       answer(entry, replies.get(i));
       ReplyHints.Site site = Objects.requireNonNull(entry.site);
-      hints.record(site, replies.get(i));
+      predictor.record(entry.command, site, replies.get(i));
       prefetch.record(site, replies.get(i));
       isMisled |= entry.wasMispredicted();
     }
@@ -328,8 +328,8 @@ final class CallLog {
             .findFirst()
             .or(() -> entries.stream().filter(Entry::wasMispredicted).findFirst())
             .orElse(null);
-    if (cause != null && !(cause.reply instanceof Reply.Failure)) {
-      hints.exclude(Objects.requireNonNull(cause.site));
+    if (cause != null) {
+      predictor.exclude(Objects.requireNonNull(cause.site), cause.reply instanceof Reply.Failure);
     }
     return new DivergedException(cause == null);
   }

@@ -79,6 +79,7 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
       ScriptDriver driver,
       AttemptId attempt,
       Call call,
+      ReplyPredictor predictor,
       boolean mayPredict,
       long seed) {
     this.seed = seed;
@@ -90,9 +91,7 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
     this.driver = driver;
     this.log =
         new CallLog(
-            driver::execute,
-            owner.server.scripts().hints(),
-            mayPredict && !call.spec().has(CommandFlag.USES_LIBRARIES));
+            driver::execute, predictor, mayPredict && !call.spec().has(CommandFlag.USES_LIBRARIES));
   }
 
   /// Runs the call, and returns its reply.
@@ -126,6 +125,16 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   /// Whether the present pass may share a transaction, so far.
   boolean isSmall() {
     return footprint.isSmall(log.bytes() + session.publishedBytes() + ReplySize.bytes(result));
+  }
+
+  /// The heap that it keeps between two passes, when its own account is empty.
+  long retainedBytes() {
+    return log.bytes() + untoldBytes + ReplySize.bytes(result);
+  }
+
+  /// Whether it can [#resume] if the present pass is ended.
+  boolean isResumable() {
+    return log.isPredicting();
   }
 
   /// Charges Lua, its reply, the calls that are kept, and the messages that wait for the commit.

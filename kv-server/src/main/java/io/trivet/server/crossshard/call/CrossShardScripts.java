@@ -8,12 +8,17 @@ import io.trivet.server.crossshard.strategy.ScriptRounds;
 import io.trivet.server.crossshard.strategy.SharedScript;
 import io.trivet.server.execute.ExecutionServices;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.script.ReplyHints;
 import io.trivet.server.script.ScriptThreads;
 import io.trivet.server.session.Session;
 import io.trivet.server.tracking.Tracker;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.txn.Draws;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the shard's, and any for [#end]. All mutable fields are guarded by this object's lock.
 final class CrossShardScripts implements HomeScripts {
+  /// An EXEC of several scripts still predicts after so many wrong predictions have restarted it,
+  /// the last time without strides.
+  static final int MAX_DIVERGENCES = 3;
+
   final ExecutionServices services;
   final Session session;
   final ServerAccess server;
@@ -39,7 +48,16 @@ final class CrossShardScripts implements HomeScripts {
   private ScriptThreads.@Nullable Lease lease;
   private boolean hasThread;
   private @Nullable Runnable whenLeased;
-  private @Nullable CrossShardScript running;
+
+  /// The scripts that may change the session. The newest stays until the attempt ends.
+  private final List<CrossShardScript> running = new ArrayList<>();
+
+  private @Nullable ReplyPredictor predictor;
+
+  /// See [ReplyPredictor]; null until the request has turned out to have several scripts.
+  private @Nullable Set<ReplyHints.Site> irregular;
+
+  private int divergences;
   private boolean mayPredict = true;
   private int scriptCount;
   private boolean hasEnded;
@@ -64,6 +82,7 @@ final class CrossShardScripts implements HomeScripts {
       }
       whenLeased = ready;
       scriptCount = 0;
+      predictor = null;
       if (lease == null) {
         lease = server.scripts().threads().lease(() -> shardThread.execute(this::leased));
       }
@@ -88,15 +107,54 @@ final class CrossShardScripts implements HomeScripts {
 
   @Override
   public synchronized void start(
-      ScriptRounds rounds, Call call, Consumer<Reply> done, Consumer<Reply> failed) {
-    if (!hasEnded) {
-      BlockingDriver driver = new BlockingDriver(this, rounds, call);
-      long scriptSeed = Draws.derive(seed, scriptCount++);
-      CrossShardScript script =
-          new CrossShardScript(this, driver, rounds.attempt(), call, mayPredict, scriptSeed);
-      running = script;
-      Objects.requireNonNull(lease).execute(() -> driver.run(script, done, failed));
+      ScriptRounds rounds, List<Call> calls, Consumer<List<Reply>> done, Consumer<Reply> failed) {
+    if (hasEnded) {
+      return;
     }
+    ReplyPredictor shared = predictor(scriptCount + calls.size());
+    ScriptPipeline pipeline = new ScriptPipeline(this, rounds);
+    running.clear();
+    for (Call call : calls) {
+      long scriptSeed = Draws.derive(seed, scriptCount++);
+      BlockingDriver driver =
+          new BlockingDriver(
+              this,
+              pipeline,
+              call,
+              own ->
+                  new CrossShardScript(
+                      this, own, rounds.attempt(), call, shared, mayPredict, scriptSeed));
+      running.add(driver.running);
+      pipeline.add(driver);
+    }
+    Objects.requireNonNull(lease).execute(() -> pipeline.run(done, failed));
+  }
+
+  /// @param scripts how many the attempt has at least
+  private ReplyPredictor predictor(int scripts) {
+    if (scripts > 1 && irregular == null) {
+      irregular = ConcurrentHashMap.newKeySet();
+      predictor = null;
+    }
+    if (predictor == null) {
+      predictor =
+          new ReplyPredictor(
+              server.scripts().hints(), divergences < MAX_DIVERGENCES ? irregular : null);
+    }
+    return predictor;
+  }
+
+  /// A script's reply is final, so its log can be freed; on its thread.
+  synchronized void verified(CrossShardScript script) {
+    if (running.size() > 1) {
+      running.remove(script);
+    }
+  }
+
+  /// The attempt restarts after a [CallLog.DivergedException]; on a script's thread.
+  synchronized void diverged(boolean mayRecur) {
+    divergences++;
+    mayPredict &= !mayRecur && irregular != null && divergences <= MAX_DIVERGENCES;
   }
 
   @Override
@@ -118,17 +176,21 @@ final class CrossShardScripts implements HomeScripts {
   /// Like [#start], without a thread; null if the request has ended.
   synchronized @Nullable CrossShardScript startShared(
       ScriptDriver driver, AttemptId attempt, Call call) {
-    if (!hasEnded) {
-      running = new CrossShardScript(this, driver, attempt, call, true, Draws.derive(seed, 0));
+    if (hasEnded) {
+      return null;
     }
-    return running;
+    running.clear();
+    running.add(
+        new CrossShardScript(
+            this, driver, attempt, call, predictor(1), true, Draws.derive(seed, 0)));
+    return running.getFirst();
   }
 
   /// Runs a change of the session on a script's thread.
   ///
   /// @return false, without running it, if the script has been abandoned
   synchronized boolean ifWanted(CrossShardScript script, Runnable change) {
-    boolean isWanted = script == running;
+    boolean isWanted = running.contains(script);
     if (isWanted) {
       change.run();
     }
@@ -143,15 +205,15 @@ final class CrossShardScripts implements HomeScripts {
   @Override
   public synchronized boolean stopPredicting() {
     mayPredict = false;
-    return running != null && running.hasPredicted();
+    return running.stream().anyMatch(CrossShardScript::hasPredicted);
   }
 
   @Override
   public synchronized void discard() {
     whenLeased = null;
-    if (running != null) {
-      running.abandon();
-      running = null;
+    if (!running.isEmpty()) {
+      running.forEach(CrossShardScript::abandon);
+      running.clear();
       restoreDatabase();
       session.dropPublications();
     }
@@ -175,7 +237,7 @@ final class CrossShardScripts implements HomeScripts {
     if (!isCompleted) {
       discard();
     }
-    running = null;
+    running.clear();
     if (lease != null) {
       lease.end();
     }

@@ -19,16 +19,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the shard's; [#abandon] from any.
 final class ReplayingDriver implements ScriptDriver, SharedScript {
-  /// Ends a pass, past every `pcall`.
-  private static final class EndOfPass extends RuntimeException {
-    private static final long serialVersionUID = 1;
-    private final transient Progress progress;
-
-    EndOfPass(Progress progress) {
-      super(null, null, false, false);
-      this.progress = progress;
-    }
-  }
 
   private final CrossShardScripts owner;
   private final Call call;

@@ -40,6 +40,11 @@ final class ScriptBatches {
     this.shardThread = shardThread;
   }
 
+  /// The next script of the pipeline starts.
+  void beginScript() {
+    hasWritten = false;
+  }
+
   /// Executes commands, and returns their replies.
   ///
   /// @param allowsOom whether the script has the flag `allow-oom`
@@ -55,20 +60,36 @@ final class ScriptBatches {
         allowsOom
             || hasWritten
             || (writes.length > 0 && !commands.get(writes[0]).spec().has(CommandFlag.DENY_OOM));
-    Result result =
-        await(end ->
-            rounds.run(
-                commands,
-                isUnlimited,
-                isLast,
-                replies -> end.complete(new Result(replies, Reply.NONE)),
-                error -> end.complete(new Result(List.of(), error))));
+    Result result = run(commands, isUnlimited, isLast);
     boolean isRefused = result.replies.contains(OUT_OF_MEMORY);
     if (isRefused && !isUnlimited && writes.length > 1) {
       throw new CallLog.DivergedException(true); // a write after the first may have been refused
     }
     hasWritten |= writes.length > 0 && !isRefused;
     return result.replies;
+  }
+
+  /// Like [#execute], for the commands of several scripts. A step cannot say which of them may
+  /// exceed the memory limit, so none may, and full memory makes the scripts run one by one.
+  ///
+  /// @param ofNewest those of the script that has started last
+  List<Reply> executeShared(List<Command> commands, List<Command> ofNewest, boolean isLast) {
+    List<Reply> replies = run(commands, false, isLast).replies;
+    if (replies.contains(OUT_OF_MEMORY)) {
+      throw new CallLog.DivergedException(true);
+    }
+    hasWritten |= ofNewest.stream().anyMatch(each -> each.spec().has(CommandFlag.WRITE));
+    return replies;
+  }
+
+  private Result run(List<Command> commands, boolean isUnlimited, boolean isLast) {
+    return await(end ->
+        rounds.run(
+            commands,
+            isUnlimited,
+            isLast,
+            replies -> end.complete(new Result(replies, Reply.NONE)),
+            error -> end.complete(new Result(List.of(), error))));
   }
 
   /// See [ScriptRounds#reserveLibraries]; throws like [#execute].

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the shard's.
 final class CommandTransaction implements BatchMember {
 
+  /// So many consecutive scripts of an EXEC can share a round (ADR 0138).
+  static final int MAX_PIPELINED_SCRIPTS = 128;
+
   /// A parsed command, or its syntax error.
   private record Command(@Nullable Call call, Reply error) {
     boolean isScript() {
@@ -221,10 +224,16 @@ final class CommandTransaction implements BatchMember {
         executed(replies);
         execution.commit();
       } else if (rest.getFirst().isScript()) {
-        Call call = Objects.requireNonNull(rest.getFirst().call());
-        ScriptRounds ofScript =
-            new ScriptRounds(execution, request.caller(), home, escalation, rest.size() == 1);
-        scripts.start(ofScript, call, this::addOfScript, this::rollBack);
+        List<Call> next =
+            rest.stream()
+                .limit(MAX_PIPELINED_SCRIPTS)
+                .takeWhile(Command::isScript)
+                .map(each -> Objects.requireNonNull(each.call()))
+                .toList();
+        ScriptRounds ofScripts =
+            new ScriptRounds(
+                execution, request.caller(), home, escalation, next.size() == rest.size());
+        scripts.start(ofScripts, next, this::addOfScripts, this::rollBack);
       } else {
         List<Plan> plans = rest.stream().takeWhile(c -> !c.isScript()).map(this::plan).toList();
         rounds.run(plans, plans.size() == rest.size(), this::add, this::rollBack);
@@ -239,9 +248,10 @@ final class CommandTransaction implements BatchMember {
           : rounds.planner().plan(call.databaseIndex(), call.spec(), call.request());
     }
 
-    private void addOfScript(Reply one) {
-      if (execution.hold(CommandRounds.RESULT_COPIES * ReplySize.bytes(one))) {
-        add(List.of(one));
+    private void addOfScripts(List<Reply> more) {
+      if (execution.hold(
+          CommandRounds.RESULT_COPIES * more.stream().mapToLong(ReplySize::bytes).sum())) {
+        add(more);
       }
     }
 

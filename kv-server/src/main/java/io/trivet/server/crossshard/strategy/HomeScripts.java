@@ -2,6 +2,7 @@ package io.trivet.server.crossshard.strategy;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.reply.Reply;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +16,13 @@ public interface HomeScripts {
   /// @param ready runs once the request has a thread for them, possibly within this call
   void beginAttempt(Runnable ready);
 
-  /// Starts the script of a call, whose declared keys the attempt's first round reserves. At most
-  /// one callback runs, and not within this call.
+  /// Starts the scripts of consecutive calls, whose declared keys the attempt's first round
+  /// reserves. At most one callback runs, and not within this call.
   ///
-  /// @param done gets the reply; the script's writes are kept even if that is an error
+  /// @param done gets their replies; a script's writes are kept even if its reply is an error
   /// @param failed gets the error of a script whose attempt must roll back
-  void start(ScriptRounds rounds, Call call, Consumer<Reply> done, Consumer<Reply> failed);
+  void start(
+      ScriptRounds rounds, List<Call> calls, Consumer<List<Reply>> done, Consumer<Reply> failed);
 
   /// The request's only call as a member of a batch; null if it must run alone.
   default @Nullable SharedScript shared(Call call) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// What one script can ask of its attempt (ADR 0098). No callback runs once the attempt is
+/// What scripts can ask of their attempt (ADR 0098). No callback runs once the attempt is
 /// abandoned.
 ///
 /// Threads: the shard's. One call at a time.
@@ -28,7 +28,7 @@ public final class ScriptRounds {
   private final Escalation escalation;
   private final boolean endsAttempt;
 
-  /// @param endsAttempt whether no command of an EXEC follows the script
+  /// @param endsAttempt whether no command of an EXEC follows the scripts
   ScriptRounds(
       Execution execution,
       Caller client,
@@ -45,7 +45,7 @@ public final class ScriptRounds {
   /// Runs commands that use the keyspace, in their order and in as few rounds as possible.
   ///
   /// @param allowsOom whether they may add data to a shard whose memory is full
-  /// @param isLast whether the script sends no further commands
+  /// @param isLast whether the scripts send no further commands
   /// @param done gets one reply per command
   /// @param torn gets the error of a command that was only partly executed; the attempt must not
   ///   commit

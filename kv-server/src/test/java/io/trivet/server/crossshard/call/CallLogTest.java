@@ -72,7 +72,7 @@ final class CallLogTest {
             batches++;
             return commands.stream().map(this::execute).toList();
           };
-      CallLog log = new CallLog(shards, hints, mayPredict);
+      CallLog log = new CallLog(shards, new ReplyPredictor(hints, null), mayPredict);
       while (true) {
         passes++;
         log.beginPass();

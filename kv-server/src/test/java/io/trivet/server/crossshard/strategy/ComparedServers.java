@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyPositions;
+import io.trivet.server.command.ShardStrategy;
+import io.trivet.server.crossshard.call.LuaHomeScripts;
 import io.trivet.server.crossshard.protocol.Watch;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
@@ -143,12 +145,22 @@ final class ComparedServers implements AutoCloseable {
   private void compareExec(
       int home, NodeClient sender, List<List<String>> queue, List<Watch> watched) {
     List<Request> requests = queue.stream().map(ComparedServers::request).toList();
-    ThreeShards.Started started = cluster.start(home, cluster.exec(database(), requests, watched));
-    cluster.settle();
+    ThreeShards.Started started = start(home, requests, watched);
     sender.send("MULTI");
     requests.forEach(sender::send);
     sender.take();
     compare(queue, true, started.reply(protocol), sender.ask("EXEC"));
+  }
+
+  private ThreeShards.Started start(int home, List<Request> queue, List<Watch> watched) {
+    boolean hasScript =
+        queue.stream()
+            .anyMatch(each -> cluster.spec(each).strategy() == ShardStrategy.Plain.SCRIPT);
+    HomeScripts scripts = hasScript ? LuaHomeScripts.of(cluster.shard(home).node) : null;
+    if (scripts != null) {
+      LuaHomeScripts.sessionOf(scripts).select(database());
+    }
+    return cluster.await(cluster.start(home, cluster.exec(database(), queue, watched), scripts));
   }
 
   /// Sends EXECs of different clients at once. One server runs them in the order of their replies.

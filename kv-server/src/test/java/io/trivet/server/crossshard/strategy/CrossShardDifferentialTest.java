@@ -67,6 +67,41 @@ final class CrossShardDifferentialTest {
     }
   }
 
+  @Test
+  void theyAlsoDoForExecsOfManyScripts() {
+    for (long seed : TestSeeds.required(3).from(1)) {
+      SplittableRandom random = new SplittableRandom(seed);
+      List<String> texts =
+          Stream.generate(() -> ScriptBatchTest.randomScript(random)).limit(1 + seed % 3).toList();
+      try (ComparedServers servers = new ComparedServers((int) seed)) {
+        for (int keys = 1; keys <= 3; keys++) {
+          int bound = keys;
+          servers.exec(
+              1, Stream.generate(() -> scriptOrCommand(texts, bound, random)).limit(25).toList());
+          servers.compareData();
+        }
+      }
+    }
+  }
+
+  private static List<String> scriptOrCommand(
+      List<String> texts, int keys, SplittableRandom random) {
+    String key = "{a}" + random.nextInt(keys);
+    return switch (random.nextInt(30)) {
+      case 0 -> List.of("INCR", key);
+      case 1 -> List.of("SELECT", "" + random.nextInt(2));
+      case 2 -> List.of("EVAL", "return 7", "0");
+      case 3 -> List.of("EVALSHA", "0".repeat(40), "1", key);
+      default ->
+          List.of(
+              "EVAL",
+              texts.get(random.nextInt(texts.size())),
+              "2",
+              "{c}" + random.nextInt(keys),
+              key);
+    };
+  }
+
   private static void run(ComparedServers servers, SplittableRandom random) {
     RandomCommands commands = new RandomCommands(random);
     servers.exec(1, Stream.generate(commands::fill).limit(60).toList());

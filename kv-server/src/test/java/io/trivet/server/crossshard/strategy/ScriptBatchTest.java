@@ -294,7 +294,7 @@ final class ScriptBatchTest {
 
     @Override
     public void start(
-        ScriptRounds rounds, Call call, Consumer<Reply> done, Consumer<Reply> failed) {
+        ScriptRounds rounds, List<Call> calls, Consumer<List<Reply>> done, Consumer<Reply> failed) {
       throw new AssertionError("it has no thread");
     }
 
@@ -432,7 +432,7 @@ final class ScriptBatchTest {
   }
 
   /// Its first write keeps the order of the replies a serial one.
-  private static String randomScript(SplittableRandom random) {
+  static String randomScript(SplittableRandom random) {
     StringBuilder text = new StringBuilder("local n = 0 redis.call('incr', KEYS[1]) ");
     for (int left = random.nextInt(3, 8); left > 0; left--) {
       String statement = STATEMENTS.get(random.nextInt(STATEMENTS.size()));

@@ -122,8 +122,8 @@ final class ScriptTimeTest {
 
     @Override
     public void start(
-        ScriptRounds rounds, Call call, Consumer<Reply> done, Consumer<Reply> failed) {
-      body.run(rounds, call, done);
+        ScriptRounds rounds, List<Call> calls, Consumer<List<Reply>> done, Consumer<Reply> failed) {
+      body.run(rounds, calls.getFirst(), reply -> done.accept(List.of(reply)));
     }
 
     @Override

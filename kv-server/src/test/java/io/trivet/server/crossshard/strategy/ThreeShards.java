@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.trivet.raft.SlotRange;
+import io.trivet.server.cluster.Await;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.crossshard.protocol.MalformedTransactionException;
 import io.trivet.server.crossshard.protocol.MessageCodec;
@@ -199,6 +200,17 @@ final class ThreeShards implements AutoCloseable {
       before = taskCount();
       shards.forEach(shard -> shard.node.settle());
     } while (taskCount() != before);
+  }
+
+  /// Lets a request end whose scripts run on a thread.
+  Started await(Started request) {
+    Await.until(
+        "the request has ended",
+        () -> {
+          settle();
+          return request.answer != null;
+        });
+    return request;
   }
 
   private long taskCount() {
