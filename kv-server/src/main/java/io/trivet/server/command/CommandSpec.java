@@ -19,7 +19,6 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The declaration of a command, and what follows from it.
@@ -225,10 +224,13 @@ public final class CommandSpec {
   public List<Bytes> keys(Request request, IntPredicate flagBits) {
     KeyPositions positions = new KeyPositions();
     int count = hasKeys() && keys(request, positions) ? positions.count() : 0;
-    return IntStream.range(0, count)
-        .filter(i -> flagBits.test(positions.flagBits(i)))
-        .mapToObj(i -> request.word(positions.word(i)))
-        .toList();
+    List<Bytes> found = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      if (flagBits.test(positions.flagBits(i))) {
+        found.add(request.word(positions.word(i)));
+      }
+    }
+    return found;
   }
 
   /// Finds the keys of a parsed call.

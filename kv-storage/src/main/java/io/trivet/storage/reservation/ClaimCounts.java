@@ -47,6 +47,9 @@ final class ClaimCounts {
             || allKeys.blocks(whole, own.keyCount(SHARED), own.keyCount(EXCLUSIVE)))) {
       return true;
     }
+    if (keys.isEmpty() && shard.shared == 0 && shard.exclusive == 0) {
+      return false;
+    }
     for (Map.Entry<DatabaseKey, LockMode> claim : wanted.keys.entrySet()) {
       if (conflicts(claim.getKey(), claim.getValue(), own)) {
         return true;
