@@ -12,7 +12,7 @@ public enum ResponsePolicy {
   ANY,
   /// The elements of all, in any order.
   ELEMENTS,
-  /// The elements of all, in the order of the keys.
+  /// The elements of all, in the order of the keys. The handler must return a `Reply.Bulks`.
   ELEMENTS_BY_KEY,
   /// The reply of the cursor's shard, with a cursor that continues in the next shard.
   CURSOR,

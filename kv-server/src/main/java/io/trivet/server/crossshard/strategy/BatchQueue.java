@@ -6,11 +6,9 @@ import io.trivet.server.crossshard.protocol.CrossShardRequest;
 import io.trivet.server.crossshard.step.Caller;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedSet;
-import java.util.Set;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /// The requests that wait to share a transaction, and those of their kind that are in flight.
@@ -19,8 +17,12 @@ import org.jspecify.annotations.Nullable;
 final class BatchQueue {
   private static final int MAX_REQUESTS = 64;
 
-  /// So many clients never wait for each other. Pops of the same keys would wait anyway.
+  /// So many clients wait for each other only if they write the same keys.
   static final int MAX_IN_FLIGHT = 3;
+
+  /// A batch waits while over so many times its requests are in flight, because much of a
+  /// transaction's cost does not depend on its size (ADR 0140).
+  static final int MAX_SIZE_RATIO = 4;
 
   /// Keeps every step on its event loop.
   private static final int MAX_BATCH_BYTES = 128 << 10;
@@ -29,10 +31,30 @@ final class BatchQueue {
   private static final int MAX_REQUEST_ARGUMENTS = 256;
 
   final Kind kind;
-  final SequencedSet<BatchMember> waiting = new LinkedHashSet<>();
+  boolean isAdvanceScheduled;
 
-  /// The transactions for which the next batch waits.
-  final Set<CrossShardRequest> inFlight = new HashSet<>();
+  private final SequencedMap<CrossShardRequest, Waiting> waiting = new LinkedHashMap<>();
+
+  /// The batches for which the next one waits.
+  private final List<Batch> inFlight = new ArrayList<>(MAX_IN_FLIGHT);
+
+  /// Those, and the slow ones that are not yet due to be cancelled. Requests for their keys wait.
+  private final List<Batch> running = new ArrayList<>(MAX_IN_FLIGHT);
+
+  /// Requests that start together.
+  static final class Batch {
+    final List<BatchMember> members = new ArrayList<>();
+
+    /// Those that may not follow an earlier member. They run alone, or they would hold up the
+    /// queue.
+    final List<BatchMember> excluded = new ArrayList<>(0);
+
+    private WrittenKeys keys = WrittenKeys.NONE;
+  }
+
+  /// @param blocker a batch that wrote one of its keys when it arrived. Starting beside that would
+  ///   make its whole batch retry. It waits for no later one, so it cannot starve
+  private record Waiting(BatchMember member, WrittenKeys keys, @Nullable Batch blocker) {}
 
   /// A read would wait for two fsyncs beside a write, and a command for the rounds of a script.
   enum Access {
@@ -93,32 +115,89 @@ final class BatchQueue {
     this.kind = kind;
   }
 
-  /// Whether the next batch should start.
-  boolean isReady() {
-    return waiting.size() >= MAX_REQUESTS
-        || (!waiting.isEmpty() && inFlight.size() < (kind.isPop() ? 1 : MAX_IN_FLIGHT));
-  }
-
-  /// Removes the oldest request, and those behind it that fit in its transaction.
-  ///
-  /// @param alone gets those that may not follow an earlier member; they would hold up the queue
-  List<BatchMember> takeBatch(List<BatchMember> alone) {
-    if (waiting.size() == 1) {
-      return List.of(waiting.removeFirst());
-    }
-    List<BatchMember> batch = new ArrayList<>();
-    WaiterOrder waiters = new WaiterOrder();
-    long bytes = 0;
-    while (!waiting.isEmpty() && bytes + bytes(waiting.getFirst()) <= MAX_BATCH_BYTES) {
-      BatchMember next = waiting.removeFirst();
-      if (admits(waiters, next)) {
-        batch.add(next);
-        bytes += bytes(next);
-        next.calls().forEach(call -> waiters.add(call.spec(), call.request()));
-      } else {
-        alone.add(next);
+  void add(BatchMember member) {
+    WrittenKeys keys =
+        kind.isPop() || kind.access.onlyReads() ? WrittenKeys.NONE : WrittenKeys.of(member);
+    Batch blocker = null;
+    for (Batch batch : running) {
+      if (batch.keys.containsAny(keys)) {
+        blocker = batch;
       }
     }
+    waiting.put(member, new Waiting(member, keys, blocker));
+  }
+
+  /// Removes a request that waits.
+  void remove(CrossShardRequest member) {
+    waiting.remove(member);
+  }
+
+  /// Only requests for its keys wait for this batch from now on.
+  void markSlow(Batch batch) {
+    inFlight.remove(batch);
+  }
+
+  /// No request waits for this batch any more.
+  void forget(Batch batch) {
+    inFlight.remove(batch);
+    running.remove(batch);
+  }
+
+  boolean isIdle() {
+    return waiting.isEmpty() && running.isEmpty();
+  }
+
+  /// Whether the next batch must start at once.
+  boolean isFull() {
+    return waiting.size() >= MAX_REQUESTS;
+  }
+
+  /// Removes the next batch, which is then in flight; null if none should start yet.
+  @Nullable Batch poll() {
+    if (isFull()) {
+      return take(List.copyOf(waiting.values()));
+    }
+    if (inFlight.size() >= (kind.isPop() ? 1 : MAX_IN_FLIGHT)) {
+      return null;
+    }
+    List<Waiting> ready = new ArrayList<>(waiting.size());
+    for (Waiting each : waiting.values()) {
+      if (!running.contains(each.blocker)) {
+        ready.add(each);
+      }
+    }
+    int requests = 0;
+    for (Batch batch : inFlight) {
+      requests += batch.members.size();
+    }
+    return ready.isEmpty() || MAX_SIZE_RATIO * ready.size() < requests ? null : take(ready);
+  }
+
+  /// Takes the oldest of these requests, and those behind it that fit in its transaction.
+  private Batch take(List<Waiting> ready) {
+    Batch batch = new Batch();
+    List<WrittenKeys> keys = new ArrayList<>(ready.size());
+    WaiterOrder waiters = new WaiterOrder();
+    long bytes = 0;
+    for (Waiting next : ready) {
+      if (bytes + bytes(next.member) > MAX_BATCH_BYTES) {
+        break;
+      }
+      waiting.remove(next.member);
+      if (admits(waiters, next.member)) {
+        batch.members.add(next.member);
+        keys.add(next.keys);
+        bytes += bytes(next.member);
+        for (Call call : next.member.calls()) {
+          waiters.add(call.spec(), call.request());
+        }
+      } else {
+        batch.excluded.add(next.member);
+      }
+    }
+    batch.keys = WrittenKeys.union(keys);
+    inFlight.add(batch);
+    running.add(batch);
     return batch;
   }
 

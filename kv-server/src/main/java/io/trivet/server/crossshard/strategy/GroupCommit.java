@@ -4,7 +4,6 @@ import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.server.crossshard.protocol.CrossShardRequest;
 import io.trivet.server.crossshard.protocol.Outcome;
 import io.trivet.server.crossshard.protocol.ShardTransactions;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 /// One client's reserved key or missing shard must not hold up the others. So a batch that is slow
 /// is cancelled, and after any failure similar requests run alone for a while.
 ///
-/// Threads: the shard's. Invariants: a request that waits has a transaction ahead of it, whose end
-/// starts it; so the end of the epoch ends all.
+/// Threads: the shard's. Invariants: a request that waits is started by a pending task, or by the
+/// end of a transaction ahead of it; so the end of the epoch ends all.
 final class GroupCommit {
   /// No request waits for a transaction of other keys that is older.
   static final long MAX_WAIT_MS = 50;
@@ -31,7 +30,7 @@ final class GroupCommit {
   static final long SUSPENSION_MS = 1_000;
   private static final long TICK_MS = 10;
 
-  private record Started(BatchQueue queue, long atNs) {}
+  private record Started(BatchQueue queue, BatchQueue.Batch batch, long atNs) {}
 
   final AgentScheduler scheduler;
 
@@ -61,34 +60,50 @@ final class GroupCommit {
       return;
     }
     BatchQueue queue = queues.computeIfAbsent(kind, BatchQueue::new);
-    queue.waiting.add(request);
+    queue.add(request);
     queued.put(request, queue);
-    advance(queue);
+    if (queue.isFull()) {
+      advance(queue);
+    } else {
+      advanceSoon(queue);
+    }
+  }
+
+  /// The other requests of this turn of the event loop can still join. Clients that were answered
+  /// together return together, and the first few would otherwise take a transaction each.
+  private void advanceSoon(BatchQueue queue) {
+    if (!queue.isAdvanceScheduled) {
+      queue.isAdvanceScheduled = true;
+      scheduler.execute(() -> {
+        queue.isAdvanceScheduled = false;
+        advance(queue);
+      });
+    }
   }
 
   /// A transaction may end within the call that starts it.
   private void advance(BatchQueue queue) {
-    while (queue.isReady()) {
-      List<BatchMember> alone = new ArrayList<>();
-      start(queue, queue.takeBatch(alone));
-      alone.forEach(this::startAlone);
+    for (BatchQueue.Batch next = queue.poll(); next != null; next = queue.poll()) {
+      start(queue, next);
+      next.excluded.forEach(this::startAlone);
     }
-    if (queue.waiting.isEmpty() && queue.inFlight.isEmpty()) {
+    if (queue.isIdle()) {
       queues.remove(queue.kind, queue);
     }
     scheduleTick();
   }
 
-  private void start(BatchQueue queue, List<BatchMember> members) {
+  private void start(BatchQueue queue, BatchQueue.Batch batch) {
+    List<BatchMember> members = batch.members;
     if (isSuspended(queue.kind)) {
+      queue.forget(batch);
       members.forEach(this::startAlone);
       return;
     }
     members.forEach(queued::remove);
     boolean isAlone = members.size() == 1 && !queue.kind.access().isScript();
     CrossShardRequest transaction = isAlone ? members.getFirst() : share(members, queue.kind);
-    queue.inFlight.add(transaction);
-    started.put(transaction, new Started(queue, scheduler.nowNs()));
+    started.put(transaction, new Started(queue, batch, scheduler.nowNs()));
     transactions.submit(transaction);
   }
 
@@ -107,7 +122,7 @@ final class GroupCommit {
   void cancel(CrossShardRequest request) {
     BatchQueue queue = queued.remove(request);
     if (queue != null) {
-      queue.waiting.remove(request);
+      queue.remove(request);
       request.ended(new Outcome.Cancelled());
     } else {
       transactions.cancel(Objects.requireNonNullElse(batched.remove(request), request));
@@ -117,15 +132,14 @@ final class GroupCommit {
   /// A request or a batch has got its [Outcome].
   void ended(CrossShardRequest request) {
     batched.remove(request);
-    Started ended = started.remove(request);
-    if (ended != null) {
-      stopWaitingFor(request, ended.queue());
-    }
+    stopWaitingFor(request);
   }
 
-  private void stopWaitingFor(CrossShardRequest transaction, BatchQueue queue) {
-    if (queue.inFlight.remove(transaction)) {
-      advance(queue);
+  private void stopWaitingFor(CrossShardRequest transaction) {
+    Started start = started.remove(transaction);
+    if (start != null) {
+      start.queue().forget(start.batch());
+      advance(start.queue());
     }
   }
 
@@ -168,12 +182,14 @@ final class GroupCommit {
     if (ageMs < MAX_WAIT_MS || start.queue().kind.isPop()) {
       return;
     }
-    stopWaitingFor(transaction, start.queue());
     if (!(transaction instanceof SharedTransaction batch && batch.hasSeveralMembers())) {
-      started.remove(transaction);
+      stopWaitingFor(transaction);
     } else if (ageMs >= MAX_BATCH_MS) {
-      started.remove(transaction);
       transactions.cancel(transaction);
+      stopWaitingFor(transaction);
+    } else {
+      start.queue().markSlow(start.batch());
+      advance(start.queue());
     }
   }
 }

@@ -2,12 +2,14 @@ package io.trivet.server.crossshard.strategy;
 
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The rules by which a [ResponsePolicy] merges the replies of several shards, with or without a
 /// transaction.
@@ -45,15 +47,15 @@ public final class Merging {
   }
 
   private static Reply byKey(List<Reply> replies, int[] order) {
-    List<Iterator<? extends Reply>> parts = new ArrayList<>(replies.size());
+    List<Iterator<? extends @Nullable Bytes>> parts = new ArrayList<>(replies.size());
     for (Reply reply : replies) {
-      parts.add(elements(reply).iterator());
+      parts.add(((Reply.Bulks) reply).elements().iterator());
     }
-    List<Reply> merged = new ArrayList<>(order.length);
+    List<@Nullable Bytes> merged = new ArrayList<>(order.length);
     for (int part : order) {
       merged.add(parts.get(part).next());
     }
-    return Reply.array(merged);
+    return Reply.bulks(merged);
   }
 
   private static long number(Reply reply) {

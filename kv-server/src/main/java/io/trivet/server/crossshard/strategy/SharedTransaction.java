@@ -97,13 +97,17 @@ final class SharedTransaction implements CrossShardRequest {
           _ -> rollBack(execution));
       return;
     }
-    List<Plan> plans = new ArrayList<>();
+    JoinedCalls calls = new JoinedCalls();
     for (BatchMember member : members) {
       for (Call call : member.calls()) {
-        plans.add(Planner.orError(() -> rounds.planner().plan(call)));
+        calls.add(call);
       }
     }
-    rounds.run(plans, true, replies -> replied(replies, execution), _ -> rollBack(execution));
+    rounds.run(
+        calls.plans(rounds.planner()),
+        true,
+        replies -> replied(calls.divide(replies), execution),
+        _ -> rollBack(execution));
   }
 
   private ScriptBatch.Owner ownerOfScripts(Execution execution) {
@@ -143,7 +147,11 @@ final class SharedTransaction implements CrossShardRequest {
     execution.commit();
   }
 
-  private void replied(List<Reply> replies, Execution execution) {
+  private void replied(@Nullable List<Reply> replies, Execution execution) {
+    if (replies == null) {
+      rollBack(execution);
+      return;
+    }
     int from = 0;
     for (BatchMember member : members) {
       int to = from + member.calls().size();

@@ -57,7 +57,10 @@ final class CrossShardDifferentialTest {
         for (int i = 0; i < 10; i++) {
           servers.concurrently(
               random.nextInt(1, 4),
-              Stream.generate(() -> List.of(commands.fill(), commands.inOneRound()))
+              Stream.generate(() ->
+                      random.nextBoolean()
+                          ? List.of(commands.fill(), commands.inOneRound())
+                          : joinable(commands))
                   .limit(20)
                   .toList());
           servers.compareData();
@@ -100,6 +103,13 @@ final class CrossShardDifferentialTest {
               "{c}" + random.nextInt(keys),
               key);
     };
+  }
+
+  /// Its MGETs are joined, and its MSETs with those of its neighbors.
+  private static List<List<String>> joinable(RandomCommands commands) {
+    return Stream.of("MSET @s % @s %", "MGET @s+", "MGET @*+", "MSET @s % @* %")
+        .map(commands::expand)
+        .toList();
   }
 
   private static void run(ComparedServers servers, SplittableRandom random) {

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.crossshard.protocol.KeyPrefixes;
 import io.trivet.server.crossshard.protocol.LogPosition;
+import io.trivet.server.crossshard.protocol.MalformedTransactionException;
+import io.trivet.server.crossshard.protocol.Step;
 import io.trivet.server.crossshard.protocol.TransactionMessage;
 import io.trivet.server.crossshard.protocol.TransactionMonitor;
+import io.trivet.server.crossshard.step.StepCodec;
 import io.trivet.server.crossshard.strategy.ThreeShards.Started;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.receipt.Receipt;
@@ -54,6 +57,100 @@ final class GroupCommitTest {
   }
 
   @Test
+  void theMsetsOfOneTurnBecomeOneCommandForEachShard() throws MalformedTransactionException {
+    List<Started> requests =
+        List.of(start("MSET {b} 1 {a}x 1"), start("MSET {a}y 2 {c} 2"), start("MSET {a}x 3 {b} 3"));
+    cluster.settle();
+
+    assertThat(requests).extracting(Started::text).containsOnly("+OK");
+    assertThat(prepares(3)).isOne();
+    Step step = ((TransactionMessage.Execute) cluster.sent.get(1)).step();
+    assertThat(StepCodec.decode(step.commands()).operations())
+        .singleElement()
+        .asString()
+        .contains("[MSET, {a}x, 1, {a}y, 2, {a}x, 3]");
+  }
+
+  @Test
+  void joinedMgetsGetTheirOwnValuesFromTheirOwnDatabases() {
+    cluster.run(1, "MSET {a} a {b} b {c} c");
+    List<Started> requests =
+        List.of(
+            start("MGET {a} {b} {a}"),
+            start("MGET none {c}"),
+            cluster.start(1, cluster.single(1, Request.of("MGET", "{a}", "{b}"))),
+            start("EXISTS {a} {b}"),
+            start("EXISTS {a} none"));
+    cluster.settle();
+
+    assertThat(requests)
+        .extracting(Started::text)
+        .containsExactly("a b a", "$-1 c", "$-1 $-1", ":2", ":1");
+  }
+
+  @Test
+  void theErrorOfAJoinedCommandReachesNoClient() {
+    Request request = Request.of("MSET", "{a}", "1");
+    List<Reply> error = List.of(Reply.error("ERR of one key"));
+    JoinedCalls calls = new JoinedCalls();
+    calls.add(cluster.spec(request).parse(request));
+    assertThat(calls.divide(error)).isEqualTo(error);
+
+    calls.add(cluster.spec(request).parse(request));
+    assertThat(calls.divide(error)).isNull();
+  }
+
+  @Test
+  void aWriteOfAKeyInFlightWaitsAtHomeWhileOthersPassIt() {
+    start("MSET {b}1 1 {a}hot 1");
+    endTurn();
+    Started same = start("MSET {b}2 2 {a}hot 2");
+    Started other = start("MSET {b}3 3 {a}3 3");
+    cluster.settle();
+
+    assertThat(cluster.sent).noneMatch(TransactionMessage.Refused.class::isInstance);
+    assertThat(other.answerNumber).isLessThan(same.answerNumber);
+    assertThat(cluster.local("GET {a}hot")).endsWith("2");
+  }
+
+  @Test
+  void aSingleRequestWaitsOnlyBrieflyBesideALargeBatch() {
+    cluster.shard(2).isDurable = false;
+    for (int i = 0; i <= BatchQueue.MAX_SIZE_RATIO; i++) {
+      start("MSET {b}%d x {c}%<d x".formatted(i));
+    }
+    endTurn();
+
+    Started single = cluster.run(1, "MSET {b} 1 {a} 1");
+    assertThat(single.answer).isNull();
+    cluster.pass(GroupCommit.MAX_WAIT_MS);
+    assertThat(single.text()).isEqualTo("+OK");
+  }
+
+  @Test
+  void aWriteWaitsAtHomeForASlowBatchOnlyUntilThatIsCancelled() {
+    cluster.shard(2).isDurable = false;
+    start("MSET {b}1 1 {c}1 1");
+    start("MSET {b}2 1 {a}hot 1");
+    endTurn();
+    Started same = cluster.run(1, "MSET {b}3 2 {a}hot 2");
+
+    cluster.pass(2 * GroupCommit.MAX_WAIT_MS);
+    assertThat(cluster.sent).noneMatch(TransactionMessage.Refused.class::isInstance);
+    cluster.pass(GroupCommit.MAX_BATCH_MS);
+    assertThat(same.text()).isEqualTo("+OK");
+  }
+
+  @Test
+  void aRequestThatWaitsForTheEndOfItsTurnSurvivesTheEndOfTheEpoch() {
+    Started request = start("MSET {b} 1 {a} 1");
+    cluster.failOver(1);
+    cluster.settle();
+
+    assertThat(request.answer).isInstanceOf(Answer.Reroute.class);
+  }
+
+  @Test
   void eachMemberHasItsOwnDatabaseAndReceipt() {
     cluster.local("SET {a} 1");
     occupy("MSET {b}%d x {c}%<d x");
@@ -87,7 +184,7 @@ final class GroupCommitTest {
   void popsOfTheSameKeysShareATransactionAndTheRestGoesOnToLaterKeys() {
     cluster.local("RPUSH {c} 1 2 3 4");
     cluster.local("RPUSH {a} 5");
-    List<Started> pops = Stream.generate(() -> start(POP)).limit(6).toList();
+    List<Started> pops = pops(6);
     cluster.settle();
 
     assertThat(pops)
@@ -102,7 +199,7 @@ final class GroupCommitTest {
   @ValueSource(booleans = {false, true})
   void aPopWhoseClientHasLeftTakesNothing(boolean hasBatchStarted) {
     cluster.local("RPUSH {c} 1 2 3");
-    List<Started> pops = Stream.generate(() -> start(POP)).limit(3).toList();
+    List<Started> pops = pops(3);
     if (hasBatchStarted) {
       deliverUntilAnswered(pops.getFirst());
     }
@@ -134,6 +231,7 @@ final class GroupCommitTest {
     occupy("MGET {b}%d {a}held");
     Started stuck = start("MGET {b}x {a}held");
     Started free = start("MGET {b}y {a}y");
+    endTurn();
     cluster.pass(GroupCommit.MAX_WAIT_MS + GroupCommit.MAX_BATCH_MS);
 
     assertThat(free.text()).isEqualTo("$-1 $-1");
@@ -170,13 +268,14 @@ final class GroupCommitTest {
   @Test
   void popsWhoseReceiptsWouldOverflowRunAloneWhileWritesStillShare() {
     cluster.local("RPUSH {c}" + (" " + "x".repeat(12 << 10)).repeat(30));
-    List<Started> pops = Stream.generate(() -> start(POP)).limit(30).toList();
+    List<Started> pops = pops(30);
     cluster.settle();
     assertThat(pops).allMatch(pop -> pop.text().startsWith("{c} x"));
     assertThat(prepares(2)).isGreaterThanOrEqualTo(30);
 
     occupy("MSET {b}%d x {c}%<d x");
-    occupy("MSET {b}x%d x {a}%<d x");
+    start("MSET {b}x x {a}x x");
+    start("MSET {b}y x {a}y x");
     cluster.settle();
     assertThat(prepares(3)).isOne();
   }
@@ -212,7 +311,7 @@ final class GroupCommitTest {
   @Test
   void atTheEndOfTheEpochOnlyTheExecutedMembersOfADecidedBatchAreInDoubt() {
     cluster.local("RPUSH {c} 1 2");
-    List<Started> pops = Stream.generate(() -> start(POP)).limit(3).toList();
+    List<Started> pops = pops(3);
     deliverUntilAnswered(pops.getFirst());
     cluster.shard(1).isDurable = false;
     Started queued = cluster.run(1, POP);
@@ -228,7 +327,20 @@ final class GroupCommitTest {
   private void occupy(String format) {
     for (int i = 0; i < BatchQueue.MAX_IN_FLIGHT; i++) {
       start(format.formatted(i));
+      endTurn();
     }
+  }
+
+  private void endTurn() {
+    cluster.shard(1).node.loop().run();
+  }
+
+  /// The first runs alone, and the others wait for it.
+  private List<Started> pops(int count) {
+    Started first = start(POP);
+    endTurn();
+    return Stream.concat(Stream.of(first), Stream.generate(() -> start(POP)).limit(count - 1))
+        .toList();
   }
 
   private Started start(String line) {

@@ -154,6 +154,7 @@ final class ScriptBatchTest {
     String script = "return redis.call('set', KEYS[2], os.clock())";
     hints.record(Bytes.utf8(script), true);
     Started started = eval(script, "{b}", "{a}");
+    cluster.shard(1).node.loop().run();
     cluster.clock.advanceMs(1);
 
     assertThat(await(List.of(started)).getFirst().text()).isEqualTo("+OK");
@@ -357,6 +358,7 @@ final class ScriptBatchTest {
     hints.record(Bytes.utf8(sha), true);
     Started script = start(Request.of("EVALSHA", sha, "2", "{a}", "{c}"));
 
+    cluster.shard(1).node.loop().run();
     client.ask("SCRIPT", "FLUSH");
     cluster.settle();
 
@@ -459,6 +461,7 @@ final class ScriptBatchTest {
     hints.record(Bytes.utf8(script), true);
     for (int i = 0; i < BatchQueue.MAX_IN_FLIGHT; i++) {
       eval(script, "{b}other" + i, "{c}other" + i);
+      cluster.shard(1).node.loop().run();
     }
   }
 
