@@ -4,6 +4,8 @@ import io.trivet.raft.SlotRange;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.RequestPolicy;
 import io.trivet.server.config.ClusterOptions;
+import io.trivet.server.config.GroupOptions;
+import io.trivet.server.config.WriteAcknowledgement;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.LocalMember;
 import io.trivet.server.session.Session;
@@ -74,9 +76,15 @@ record ClientOrigin(
     return !session.isOnOwnPort();
   }
 
+  /// A home on another node is safe only where a receipt would resolve the pop (ADR 0101).
   @Override
   public @Nullable Bytes expectedSource(CommandSpec spec, Request request) {
-    return ready.expectedSource(spec, request);
+    Bytes source = session.tracker() == null ? ready.expectedSource(spec, request) : null;
+    return source != null
+            && members.own().server().config().get(GroupOptions.WRITE_POLICY)
+                == WriteAcknowledgement.IN_SYNC
+        ? source
+        : null;
   }
 
   @Override

@@ -23,8 +23,9 @@ record HomeSelection(ClusterFacts facts, Origin origin) {
       return null;
     }
     Bytes source = origin.expectedSource(spec, request);
-    if (source != null) {
-      return to(Objects.requireNonNull(facts.ofSlot(facts.rules().slotOf(source))));
+    ShardFacts writer = source == null ? null : facts.ofSlot(facts.rules().slotOf(source));
+    if (writer != null && writer.isServed()) {
+      return to(writer);
     }
     List<Integer> writes = CrossShardRules.slots(spec, request, transaction, true, facts.rules());
     List<Integer> slots =

@@ -5,8 +5,10 @@ import static io.trivet.server.route.RouterFixture.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.cluster.Maps;
+import io.trivet.server.cluster.Served;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.config.Config;
@@ -212,6 +214,33 @@ final class RouterTest {
     }
 
     assertThat(route(client, line)).isEqualTo(expected);
+  }
+
+  @Test
+  void aBlockingPopStaysLocalIfItsUsualShardIsDownOrKeepsNoReceipts() throws ConfigSetException {
+    Maps.allowCrossShard(node.table);
+    node.startCoordinator(1);
+    Signpost client = node.nodePort();
+    String line = "BLPOP bar foo 0";
+    Request pop = Request.of(line.split(" ", -1));
+    client
+        .router()
+        .popped(
+            Objects.requireNonNull(RouterFixture.COMMANDS.find(pop)).parse(pop),
+            Bytes.utf8("foo"),
+            30);
+    Config shared = client.session().server().config();
+    shared.set(List.of(new Setting("write-policy", "primary")), ConfigAccess.LOCAL);
+    try {
+      assertThat(route(client, line)).isEqualTo("coordinate 1 local");
+    } finally {
+      shared.set(List.of(new Setting("write-policy", "in-sync")), ConfigAccess.LOCAL);
+    }
+    assertThat(route(client, line)).isEqualTo("coordinate 3 remote");
+
+    node.table.heard(new NodeId("n3"), new Served(List.of(), List.of()));
+
+    assertThat(route(client, line)).isEqualTo("coordinate 1 local");
   }
 
   @ParameterizedTest
