@@ -2,6 +2,7 @@ package io.trivet.storage.store;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,13 +78,36 @@ record BlobCatalog(List<Entry> files) {
     return files.stream().mapToLong(Entry::liveBytes).sum();
   }
 
-  /// Whether a table within `[from, to)` refers to a blob file, or a compaction may soon make one.
-  boolean isReferencedWithin(byte[] from, byte[] to) {
-    return tables().stream()
-        .anyMatch(table ->
-            table.beingCompacted()
-                || (Arrays.compareUnsigned(from, table.smallestKey()) <= 0
-                    && Arrays.compareUnsigned(table.largestKey(), to) <= 0));
+  /// Divides `[from, to)` so that no part wholly contains a table that refers to a blob file.
+  ///
+  /// @return the start and end of each part; none while a compaction may make another such table
+  List<byte[]> rangesWithoutBlobs(byte[] from, byte[] to) {
+    List<LiveFileMetaData> overlapping =
+        tables().stream()
+            .filter(table ->
+                Arrays.compareUnsigned(from, table.largestKey()) <= 0
+                    && Arrays.compareUnsigned(table.smallestKey(), to) < 0)
+            .sorted(Comparator.comparing(LiveFileMetaData::largestKey, Arrays::compareUnsigned))
+            .toList();
+    List<byte[]> bounds = new ArrayList<>();
+    byte[] start = from;
+    for (LiveFileMetaData table : overlapping) {
+      if (table.beingCompacted()) {
+        return List.of();
+      }
+      byte[] last = table.largestKey();
+      addRange(start, Arrays.compareUnsigned(last, to) < 0 ? last : to, bounds);
+      start = Arrays.copyOf(last, last.length + 1);
+    }
+    addRange(start, to, bounds);
+    return bounds;
+  }
+
+  private static void addRange(byte[] from, byte[] to, List<byte[]> bounds) {
+    if (Arrays.compareUnsigned(from, to) < 0) {
+      bounds.add(from);
+      bounds.add(to);
+    }
   }
 
   /// The oldest files, if they are worth collecting and fit; else none. RocksDB can only collect by
@@ -96,6 +120,11 @@ record BlobCatalog(List<Entry> files) {
     long garbageBytes = 0;
     long tableBytes = 0;
     long lastNumber = 0;
+    // Reaching the store's garbage may take every batch, so it must justify all their tables.
+    boolean isWasteful =
+        totals.isWasteful()
+            && BlobTotals.isWorthwhile(
+                totals.wastedBytes(), files.stream().mapToLong(Entry::tableBytes).sum());
     for (Entry file : files) {
       long wantedBytes = RocksSettings.FILE_BYTES + BATCH_BYTES_PER_TABLE_BYTE * tableBytes;
       boolean isFull = lastNumber > 0 && liveBytes >= Math.min(wantedBytes, roomBytes / 4);
@@ -105,7 +134,7 @@ record BlobCatalog(List<Entry> files) {
       if (isFull || liveBytes + Math.min(tableBytes, RocksSettings.FILE_BYTES) > roomBytes) {
         break;
       }
-      if ((totals.isWasteful() && BlobTotals.isWorthwhile(totals.wastedBytes(), tableBytes))
+      if (isWasteful
           || (isEager
               && BlobTotals.isWorthwhile(garbageBytes, garbageBytes + liveBytes + tableBytes))) {
         lastNumber = file.number;

@@ -7,7 +7,7 @@ import org.rocksdb.RocksDBException;
 ///
 /// @param garbageBytes of the values whose references compactions have dropped
 /// @param tableBytes the size of all tables
-record BlobTotals(long files, long bytes, long garbageBytes, long tableBytes) {
+record BlobTotals(long files, long bytes, long garbageBytes, long tables, long tableBytes) {
   private static final int TOLERATED_FILES = 64;
   private static final long SURPLUS_FILE_BYTES = 1 << 20;
 
@@ -18,10 +18,15 @@ record BlobTotals(long files, long bytes, long garbageBytes, long tableBytes) {
 
   /// Reads the current sums.
   static BlobTotals of(RocksDB database) throws RocksDBException {
+    long tables = 0;
+    for (int level = 0; level < database.numberLevels(); level++) {
+      tables += Long.parseLong(database.getProperty("rocksdb.num-files-at-level" + level));
+    }
     return new BlobTotals(
         database.getLongProperty("rocksdb.num-blob-files"),
         database.getLongProperty("rocksdb.live-blob-file-size"),
         database.getLongProperty("rocksdb.live-blob-file-garbage-size"),
+        tables,
         database.getLongProperty("rocksdb.live-sst-files-size"));
   }
 
@@ -42,7 +47,7 @@ record BlobTotals(long files, long bytes, long garbageBytes, long tableBytes) {
 
   /// Even a collection leaves one partly filled blob file for each table.
   private long surplusFiles() {
-    long needed = bytes / RocksSettings.FILE_BYTES + tableBytes / TombstoneCompaction.FILE_BYTES;
+    long needed = bytes / RocksSettings.FILE_BYTES + tables;
     return Math.max(0, files - needed - TOLERATED_FILES);
   }
 

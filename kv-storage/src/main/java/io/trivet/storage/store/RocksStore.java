@@ -4,6 +4,7 @@ import io.trivet.storage.platform.SystemError;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -126,10 +127,19 @@ final class RocksStore implements CheckpointStore {
     }
   }
 
-  /// RocksDB never deletes a blob file without a footer, as a crash or a cancelled compaction
-  /// leaves it. No flush or compaction may be running.
+  /// RocksDB never deletes a blob file without a footer, as a crash or a failed compaction leaves
+  /// it. A file that was listed before a moment without any running job is not being written.
   private void deleteUnfinishedBlobFiles() {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + BlobFile.SUFFIX)) {
+    try (DirectoryStream<Path> listing =
+        Files.newDirectoryStream(directory, "*" + BlobFile.SUFFIX)) {
+      List<Path> files = new ArrayList<>();
+      listing.forEach(files::add);
+      if (files.isEmpty()
+          || !tombstones.isIdle()
+          || database.getLongProperty("rocksdb.num-running-compactions") > 0
+          || database.getLongProperty("rocksdb.num-running-flushes") > 0) {
+        return;
+      }
       Set<String> live = Set.copyOf(names(database.getLiveFiles(false)));
       for (Path file : files) {
         try {
@@ -140,7 +150,7 @@ final class RocksStore implements CheckpointStore {
           Files.deleteIfExists(file);
         }
       }
-    } catch (IOException | RocksDBException e) {
+    } catch (IOException | DirectoryIteratorException | RocksDBException e) {
       LOG.warn("unfinished blob files may stay until the next start reason={}", e.toString());
     }
   }
@@ -226,6 +236,7 @@ final class RocksStore implements CheckpointStore {
       database.write(writes, encoded);
       adjustPace();
     } catch (RocksDBException e) {
+      deleteUnfinishedBlobFiles(); // they may hold the last free space
       throw failure(directory, "write", e);
     } finally {
       leave();
@@ -236,6 +247,7 @@ final class RocksStore implements CheckpointStore {
   public void flush() throws StoreException {
     enter();
     try {
+      deleteUnfinishedBlobFiles();
       if (isReclaiming) {
         compactLevel0At(RocksSettings.LEVEL_0_FILES);
         isReclaiming = false;
@@ -271,8 +283,9 @@ final class RocksStore implements CheckpointStore {
     try {
       BlobCatalog blobs = BlobCatalog.of(database);
       hasDroppedBlobs |= !blobs.files().isEmpty();
-      if (!blobs.isReferencedWithin(from, to)) {
-        database.deleteFilesInRanges(database.getDefaultColumnFamily(), List.of(from, to), false);
+      List<byte[]> ranges = blobs.rangesWithoutBlobs(from, to);
+      if (!ranges.isEmpty()) {
+        database.deleteFilesInRanges(database.getDefaultColumnFamily(), ranges, false);
       }
       database.deleteRange(writes, from, to);
     } catch (RocksDBException e) {

@@ -42,7 +42,7 @@ final class TombstoneCompaction implements AutoCloseable {
   private static final long MIN_FREE_BYTES = 16 << 20;
 
   /// Smaller than usual, because RocksDB allocates the whole of a file before it writes any.
-  static final long FILE_BYTES = 8 << 20;
+  private static final long FILE_BYTES = 8 << 20;
 
   /// [CompactionPace] does not limit reads of blobs, so a collection pauses between its batches.
   private static final long COPIED_BYTES_PER_POLL = 1 << 20;

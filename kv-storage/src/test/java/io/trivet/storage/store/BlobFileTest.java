@@ -90,10 +90,13 @@ final class BlobFileTest {
   }
 
   @Test
-  void anUnfinishedFileIsDeletedAtOpenAndAtClose() throws IOException {
+  void anUnfinishedFileIsDeletedAtOpenFlushAndClose() throws IOException {
     Path unfinished = file.resolveSibling("000099.blob");
     Files.write(unfinished, Arrays.copyOf(bytes, FIRST_VALUE_AT));
-    try (CheckpointStore _ = home.open()) {
+    try (CheckpointStore store = home.open()) {
+      assertThat(unfinished).doesNotExist();
+      Files.write(unfinished, new byte[0]);
+      store.flush();
       assertThat(unfinished).doesNotExist();
       Files.write(unfinished, new byte[0]);
     }

@@ -65,6 +65,21 @@ final class BlobSpaceTest {
   }
 
   @Test
+  void aDropDeletesTheTablesWithoutBlobsAtOnce() throws IOException {
+    put(row -> row >= ROWS / 2, 5_000);
+    reclaim();
+    store.stopCompacting();
+    long beforeBytes = store.figures().fileBytes();
+    List<String> blobs = blobFiles();
+
+    store.dropRange(new byte[] {StoreKey.ENTRY}, new byte[] {StoreKey.PIECE + 1});
+
+    assertThat(store.figures().fileBytes()).isLessThan(beforeBytes - ROWS / 2 * 5_000L);
+    assertThat(blobFiles()).isNotEmpty().isEqualTo(blobs);
+    assertThat(store.get(key(0))).isNull();
+  }
+
+  @Test
   void overwrittenValuesAreFreedWhileCheckpointsContinue() throws IOException {
     put(row -> row >= 20, 1);
     for (int i = 0; i < 16; i++) {
