@@ -11,7 +11,6 @@ import io.trivet.storage.checkpoint.LogProgress;
 import io.trivet.storage.checkpoint.RecoveryCheckpointer;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.cold.ColdReader;
-import io.trivet.storage.cold.KeyPreloader;
 import io.trivet.storage.cold.ReadPool;
 import io.trivet.storage.digest.Verification;
 import io.trivet.storage.digest.VerificationStep;
@@ -291,14 +290,6 @@ public final class Storage implements AutoCloseable {
 
   public ColdReader coldReader() {
     return coldReader;
-  }
-
-  /// Loads keys while a quarter of this copy's memory and of the node's is free, so none is
-  /// evicted.
-  public KeyPreloader preloader() {
-    return coldReader.preloader(() ->
-        keyspaceBytes() < evictor.limitBytes() / 4 * 3
-            && memory.hasSpareOnNode(evictor.maxBytes()));
   }
 
   public Evictor evictor() {

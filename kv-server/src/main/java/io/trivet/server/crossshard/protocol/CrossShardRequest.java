@@ -58,4 +58,9 @@ public interface CrossShardRequest {
   /// Between two attempts, it waits for memory or a long attempt. It must keep nothing that other
   /// requests need.
   default void awaitsRetry() {}
+
+  /// Whether it joins several clients' requests, which run alone if it is refused.
+  default boolean hasSeveralMembers() {
+    return false;
+  }
 }

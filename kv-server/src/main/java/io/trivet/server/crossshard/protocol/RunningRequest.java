@@ -117,6 +117,9 @@ final class RunningRequest {
   /// Charges what the current attempt holds; returns null, or else what aborts the attempt.
   @Nullable Runnable charge(long stepBytes, long resultBytes) {
     RequestMemory.Lease memory = request.resultMemory();
+    if (resultBytes > memory.windowBytes() && request.hasSeveralMembers()) {
+      return () -> refused(new Outcome.TooLarge()); // alone, its members take turns
+    }
     return switch (memory.tryHold(learnedBytes + stepBytes + resultBytes)) {
       case TOO_LARGE -> () -> refused(new Outcome.TooLarge());
       case CONTENDED -> () -> refused(new Outcome.HeapShort());

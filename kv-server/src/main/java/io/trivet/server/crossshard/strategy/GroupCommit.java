@@ -182,7 +182,7 @@ final class GroupCommit {
     if (ageMs < MAX_WAIT_MS || start.queue().kind.isPop()) {
       return;
     }
-    if (!(transaction instanceof SharedTransaction batch && batch.hasSeveralMembers())) {
+    if (!transaction.hasSeveralMembers()) {
       stopWaitingFor(transaction);
     } else if (ageMs >= MAX_BATCH_MS) {
       transactions.cancel(transaction);

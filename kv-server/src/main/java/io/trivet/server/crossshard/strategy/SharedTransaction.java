@@ -49,7 +49,8 @@ final class SharedTransaction implements CrossShardRequest {
   }
 
   /// A single script delays no other member, so it needs no time limit and suspends nothing.
-  boolean hasSeveralMembers() {
+  @Override
+  public boolean hasSeveralMembers() {
     return members.size() > 1;
   }
 
