@@ -2,12 +2,10 @@ package io.trivet.server.session;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.commit.ReplyGate;
 import io.trivet.server.receipt.Receipt;
 import io.trivet.server.receipt.SessionReceipts;
-import io.trivet.server.thread.BufferShortage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,9 +73,6 @@ public final class Outbox {
   /// So many bytes leave before the rest of their place is there.
   private static final int LARGE_BYTES = 1 << 16;
 
-  /// Buffers that leave together are copied into one up to this size, which saves system calls.
-  private static final int COPIED_BYTES = 1 << 14;
-
   /// Where more batches wait, small ones are put together, and leave with the last of them.
   private static final int SEPARATE_BATCHES = 64;
 
@@ -90,11 +85,11 @@ public final class Outbox {
   private final ByteBufAllocator allocator;
 
   private final Sender sender;
+  private final WriteCoalescer writes;
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
   private final List<Gated> gates = new ArrayList<>(1);
   private Gated current;
   private @Nullable ByteBuf open;
-  private @Nullable ByteBuf leaving; // while a release is at work
   private @Nullable DataReplies dataReplies; // of the open buffer; only on the node port
   private @Nullable SessionReceipts receipts; // only for another node
   private long neededByOpen;
@@ -104,13 +99,13 @@ public final class Outbox {
   private int lastBatchBytes = FIRST_BYTES;
   private int lastReplyBytes;
   private boolean isClosed;
-  private boolean joinsWrites;
   private @Nullable Runnable whenEmpty;
   private @Nullable Runnable whenPassed;
 
   public Outbox(ByteBufAllocator allocator, ReplyGate gate, Sender sender) {
     this.allocator = allocator;
     this.sender = sender;
+    this.writes = new WriteCoalescer(allocator, sender);
     this.current = new Gated(gate);
     gates.add(current);
   }
@@ -486,10 +481,9 @@ public final class Outbox {
     tellIfPassed();
   }
 
-  /// From now on, small buffers that are released together leave in one write, even if the first
-  /// has no room for the others.
+  /// From now on, larger buffers that are released together also leave in one write.
   void joinWrites() {
-    joinsWrites = true;
+    writes.useComposites();
   }
 
   /// The next batch begins with no more room than this, however large the last one was.
@@ -529,11 +523,7 @@ public final class Outbox {
             case Place place -> place.leaves();
           };
     }
-    ByteBuf last = leaving;
-    if (last != null) {
-      leaving = null;
-      sender.send(last);
-    }
+    writes.flush();
     tellIfEmpty();
   }
 
@@ -547,56 +537,10 @@ public final class Outbox {
     }
   }
 
-  /// Sends bytes behind those before them, in one piece with them where these have room.
+  /// Sends bytes behind those before them.
   private void leave(ByteBuf bytes) {
     heldBytes -= bytes.readableBytes();
-    ByteBuf before = leaving;
-    if (before != null && before.writableBytes() >= bytes.readableBytes()) {
-      before.writeBytes(bytes);
-      bytes.release();
-      return;
-    }
-    if (before != null && joinsWrites && before.readableBytes() < LARGE_BYTES) {
-      leaving = joined(before, bytes);
-      return;
-    }
-    ByteBuf larger =
-        before == null ? null : roomFor(before.readableBytes() + (long) bytes.readableBytes());
-    if (before != null && larger != null) {
-      leaving = larger.writeBytes(before).writeBytes(bytes);
-      before.release();
-      bytes.release();
-      return;
-    }
-    leaving = bytes;
-    if (before != null) {
-      sender.send(before);
-    }
-  }
-
-  /// A buffer for so many bytes and what may follow them; null if they are better sent apart.
-  private @Nullable ByteBuf roomFor(long bytes) {
-    try {
-      return bytes > COPIED_BYTES
-          ? null
-          : allocator.directBuffer((int) Math.min(bytes + heldBytes, COPIED_BYTES));
-    } catch (OutOfMemoryError e) {
-      BufferShortage.require(e);
-      return null;
-    }
-  }
-
-  private ByteBuf joined(ByteBuf first, ByteBuf next) {
-    if (first.refCnt() == 1 && first.writableBytes() >= next.readableBytes()) {
-      first.writeBytes(next);
-      next.release();
-      return first;
-    }
-    CompositeByteBuf all =
-        first instanceof CompositeByteBuf several
-            ? several
-            : allocator.compositeDirectBuffer(Integer.MAX_VALUE).addComponent(true, first);
-    return all.addComponent(true, next);
+    writes.add(bytes, heldBytes);
   }
 
   private boolean leaves(Batch first) {
@@ -743,7 +687,7 @@ public final class Outbox {
         return;
       }
       heldBytes += bytes.readableBytes();
-      ByteBuf all = replies == null ? bytes : joined(replies, bytes);
+      ByteBuf all = replies == null ? bytes : writes.joined(replies, bytes);
       replies = all;
       if (all.readableBytes() >= LARGE_BYTES && isFirst()) {
         sendPassed();
