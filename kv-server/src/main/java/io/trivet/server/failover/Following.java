@@ -24,6 +24,7 @@ import io.trivet.server.replication.TransferProgress;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.cold.HotKeys;
+import io.trivet.storage.cold.KeyPreloader;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.frame.FrameDescriptor;
@@ -76,6 +77,7 @@ final class Following implements StandbyCopy, LinkListener {
   private final ClientDoor door;
   private final ReceivingLog received;
   private final Applying applying;
+  private final KeyPreloader preloader;
   private final Executor disk;
   private final LongSupplier clockNs;
   private final Runnable restart;
@@ -126,6 +128,7 @@ final class Following implements StandbyCopy, LinkListener {
     this.door = door;
     this.received = new ReceivingLog(storage);
     this.applying = new Applying(storage, appliers, this::applied, this::differs, onFailure);
+    this.preloader = storage.coldReader().preloader(storage.evictor()::hasSpareMemory);
     this.disk = disk;
     this.clockNs = clockNs;
     this.restart = restart;
@@ -485,12 +488,12 @@ final class Following implements StandbyCopy, LinkListener {
 
   @Override
   public long nextHotKeyCursor(long from) {
-    return storage.preloader().nextCursor(from);
+    return preloader.nextCursor(from);
   }
 
   @Override
   public void preload(List<HotKeys.Name> names, Runnable done) {
-    storage.preloader().load(names, done);
+    preloader.load(names, done);
   }
 
   @Override

@@ -175,6 +175,12 @@ public final class Evictor implements ReadRoom {
     return memory.limitBytes(maxBytes, collectionBytes());
   }
 
+  /// Whether a quarter of this copy's memory and of the node's is free, so that a load evicts
+  /// nothing.
+  public boolean hasSpareMemory() {
+    return presentBytes() < limitBytes() / 4 * 3 && memory.hasSpareOnNode(maxBytes);
+  }
+
   /// What [#limitBytes] would be without `maxmemory`.
   public long machineLimitBytes() {
     return memory.limitBytes(0, collectionBytes());
