@@ -286,7 +286,7 @@ final class StoredEntries {
         if (!string.putChunk(version, cursor.value())) {
           throw damaged(key, "chunks of more than " + entry.stringLength() + " bytes", null);
         }
-        isRow = cursor.next();
+        isRow = !string.isWhole() && cursor.next(); // a step reads the blob of the next key
       }
       if (!string.isWhole()) {
         throw damaged(key, "chunks of less than " + entry.stringLength() + " bytes", null);

@@ -99,6 +99,7 @@ final class RocksSettings implements AutoCloseable {
         .setMaxOpenFiles(wanted.openFiles())
         .setTableCacheNumshardbits(tableCacheShardBits(wanted.openFiles()))
         .setMaxBackgroundJobs(wanted.backgroundJobs())
+        .setAdviseRandomOnOpen(false) // only the kernel reads ahead in blob files
         .setEnableBlobFiles(true)
         .setMinBlobSize(MIN_BLOB_BYTES)
         .setBlobFileSize(FILE_BYTES)
