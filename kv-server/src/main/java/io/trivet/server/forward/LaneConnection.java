@@ -387,7 +387,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
       isReady = false;
       dropBegun();
       Deque<Parcel> unanswered = sent.removeAll();
-      unanswered.forEach(parcel -> parcel.lostIn(epoch));
+      unanswered.forEach(parcel -> parcel.lostIn(epoch, loop.nowNs()));
       lane.ended(unanswered, isServing ? loop.nowNs() : servedNs, id);
     }
   }

@@ -17,6 +17,7 @@ import io.trivet.server.thread.BufferShortage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the lane's event loop.
 final class Parcel {
+  /// A write that has been lost with so many connections may be the cause, and is not resent.
+  static final int MAX_SENDS = 8;
+
   /// Whether a command writes is a bit of a word.
   static final int MOST_COMMANDS = Long.SIZE;
 
@@ -80,6 +84,8 @@ final class Parcel {
 
   /// The epoch of the primary that last left its next command unanswered; 0 if none has.
   private int lostInEpoch;
+
+  private int lostSends;
 
   private boolean isLostTwice;
 
@@ -212,10 +218,14 @@ final class Parcel {
 
   /// Its connection to the primary of an epoch has ended. That says nothing about a request that
   /// was refused, as in a planned failover, or that blocks and may outlive any number of primaries.
-  void lostIn(int epoch) {
+  void lostIn(int epoch, long nowNs) {
     if (!isRefused && renewal == null && clientId != BatchHeader.ALL_CLIENTS) {
       isLostTwice = lostInEpoch != 0 && lostInEpoch != epoch;
       lostInEpoch = epoch;
+    }
+    if (!isRefused) {
+      boolean hasWaitedLong = renewal != null && nowNs - sentNs > TimeUnit.SECONDS.toNanos(1);
+      lostSends = hasWaitedLong ? 1 : lostSends + 1;
     }
   }
 
@@ -388,6 +398,7 @@ final class Parcel {
       return false;
     }
     lostInEpoch = 0;
+    lostSends = 0;
     answered++;
     return true;
   }
@@ -500,7 +511,10 @@ final class Parcel {
   /// A write must not take effect after a later request of its client.
   private boolean mayResend(int command, Outcome outcome) {
     return !isWrite(command)
-        || (outcome instanceof Outcome.NotApplied && !isOvertaken && !isUnrepeatable);
+        || (outcome instanceof Outcome.NotApplied
+            && !isOvertaken
+            && !isUnrepeatable
+            && lostSends < MAX_SENDS);
   }
 
   /// Drops the requests that are answered, before the others are tried again.

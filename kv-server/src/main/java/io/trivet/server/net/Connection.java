@@ -364,9 +364,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
   @Override
   public void resume() {
     if (isClosing) {
-      if (!socket.isOpen()) {
-        outbox.close(); // once more: the answer came after the client had gone
-      }
+      outbox.endRequests();
       return;
     }
     isParked = false;
@@ -461,6 +459,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements RoutedCli
   /// The socket is closed.
   void closed() {
     isClosing = true;
+    if (member.dispatcher().endWait(this) || !isExecuting) {
+      outbox.endRequests();
+    }
     member.dispatcher().disconnected(this);
     if (remoteRoutes != null) {
       remoteRoutes.disconnected();

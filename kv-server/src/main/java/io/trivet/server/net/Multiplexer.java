@@ -279,7 +279,7 @@ final class Multiplexer extends ChannelInboundHandlerAdapter {
 
   private void abort(String reason) {
     LOG.warn(
-        "closing a forwarding connection; its outstanding writes get INDOUBT remote={} reason={}",
+        "closing a forwarding connection; outstanding writes may get INDOUBT remote={} reason={}",
         SocketText.of(channel.remoteAddress()),
         reason);
     shutDown();

@@ -3,6 +3,7 @@ package io.trivet.server.receipt;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import java.nio.ByteBuffer;
 
 /// The receipts of one forwarding connection at its primary, until the [ReceiptLog] collects them.
@@ -36,7 +37,7 @@ public final class ConnectionReceipts {
   private static final int RECEIPT_BYTES = 2 * Long.BYTES + Short.BYTES;
 
   /// No WAL reaches this sequence.
-  private static final long NO_EFFECT = Long.MAX_VALUE;
+  static final long NO_EFFECT = Long.MAX_VALUE;
 
   /// More bytes are collected at once, whether or not frames are sent (I36).
   private static final int FULL_BYTES = 4 << 10;
@@ -47,13 +48,14 @@ public final class ConnectionReceipts {
   private final ReceiptLog log;
   private final long id;
   private final ConnectionReceipts reads;
+  private final ConnectionActivity activity = new ConnectionActivity();
 
   /// Not a Netty buffer, whose checks would cost each write more than the copy.
   @GuardedBy("this")
   private ByteBuffer receipts = ByteBuffer.allocate(0);
 
   @GuardedBy("this")
-  private boolean hasLongReply;
+  private boolean freesBuffer;
 
   @GuardedBy("this")
   private long begun;
@@ -89,6 +91,30 @@ public final class ConnectionReceipts {
   /// Identifies the connection among all that the shard has ever had.
   public long id() {
     return id;
+  }
+
+  ConnectionActivity activity() {
+    return activity;
+  }
+
+  /// Follows the connection's socket. The receipts outlive it, for the other node to ask about.
+  public void attach(Channel socket) {
+    activity.attach(socket);
+    socket
+        .closeFuture()
+        .addListener(_ -> {
+          freeBuffer();
+          reads.freeBuffer();
+          log.disconnected(this);
+        });
+  }
+
+  /// Takes effect at the next collection.
+  private synchronized void freeBuffer() {
+    if (receipts.capacity() > 0) {
+      freesBuffer = true;
+      list();
+    }
   }
 
   ReceiptLog log() {
@@ -150,7 +176,7 @@ public final class ConnectionReceipts {
     }
     receipts.putLong(position).putLong(sequence).putShort((short) length).position(end);
     reply.getBytes(from, receipts.array(), start + RECEIPT_BYTES, length);
-    hasLongReply |= length > KEPT_REPLY_BYTES;
+    freesBuffer |= length > KEPT_REPLY_BYTES;
     return end >= FULL_BYTES;
   }
 
@@ -167,8 +193,8 @@ public final class ConnectionReceipts {
     }
   }
 
-  /// The standbys forget the connection. A request that still runs has an unknown outcome.
-  public void close() {
+  /// All stores forget the connection, so its requests have unknown outcomes.
+  void close() {
     synchronized (this) {
       begun = CLOSED;
       list();
@@ -180,8 +206,8 @@ public final class ConnectionReceipts {
   synchronized void drainTo(ByteBuf out) {
     writeHeader(out, receipts.position());
     out.writeBytes(receipts.array(), 0, receipts.position());
-    receipts = hasLongReply ? ByteBuffer.allocate(0) : receipts.clear();
-    hasLongReply = false;
+    receipts = freesBuffer ? ByteBuffer.allocate(0) : receipts.clear();
+    freesBuffer = false;
     isListed = false;
   }
 

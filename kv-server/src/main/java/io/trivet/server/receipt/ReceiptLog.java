@@ -4,10 +4,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.trivet.storage.value.Bytes;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// A request starts before its frame is appended. So if a feed reads frames, and then sends
 /// [Reader#next] ahead of them, the standby knows of every request whose frame it has.
 ///
+/// The primary keeps the newest receipts too, for connections that break while it serves (ADR
+/// 0144).
+///
 /// Threads: any. Locks are taken in the order log, connection, `changed`. Bounded by
-/// [Batch#MAX_BYTES] per standby.
+/// [Batch#MAX_BYTES] per standby, one [ReceiptStore] and [#MAX_DISCONNECTED].
 public final class ReceiptLog {
   /// A standby that falls further behind starts over.
   private static final int BACKLOG_BYTES = Batch.MAX_BYTES / 2;
@@ -29,6 +35,9 @@ public final class ReceiptLog {
   /// A buffer that has grown beyond this is not reused.
   private static final int KEPT_BYTES = 64 << 10;
 
+  /// The receipts of so many closed connections are kept.
+  static final int MAX_DISCONNECTED = 1_024;
+
   /// The chunks of some [ConnectionReceipts].
   ///
   /// @param isReset whether chunks may be missing before these, which voids all earlier ones
@@ -38,6 +47,7 @@ public final class ReceiptLog {
 
   private final int epoch;
   private final LongSupplier appendedSequence;
+  private final ReceiptStore recorded = new ReceiptStore();
   private final AtomicInteger readBytesLeft = new AtomicInteger(READ_BYTES);
 
   @GuardedBy("changed")
@@ -47,7 +57,10 @@ public final class ReceiptLog {
   private final List<ConnectionReceipts> collected = new ArrayList<>();
 
   @GuardedBy("this")
-  private final Set<ConnectionReceipts> open = new LinkedHashSet<>();
+  private final Map<Long, ConnectionReceipts> connections = new LinkedHashMap<>();
+
+  @GuardedBy("this")
+  private final Queue<ConnectionReceipts> disconnected = new ArrayDeque<>();
 
   @GuardedBy("this")
   private final List<Reader> readers = new ArrayList<>();
@@ -73,20 +86,50 @@ public final class ReceiptLog {
   synchronized ConnectionReceipts open() {
     long id = (long) epoch << Integer.SIZE | Integer.toUnsignedLong(++openedCount);
     ConnectionReceipts connection = new ConnectionReceipts(this, id);
-    open.add(connection);
+    connections.put(id, connection);
     connection.announce();
+    collect(); // a store trusts only the requests that follow its first chunk
     readers.forEach(reader -> reader.whenOpened.run());
     return connection;
   }
 
   /// Collects at once, because without a standby nothing else would release the connection.
   synchronized void closed(ConnectionReceipts connection) {
-    open.remove(connection);
+    connections.remove(connection.id());
     collect();
   }
 
+  /// Keeps the receipts of a connection whose socket has closed, in place of the oldest such.
+  synchronized void disconnected(ConnectionReceipts connection) {
+    disconnected.add(connection);
+    if (disconnected.size() > MAX_DISCONNECTED) {
+      disconnected.remove().close();
+    }
+    collect();
+  }
+
+  /// Closes a connection of this epoch, and reports its requests beyond a position once none is
+  /// running. The outcomes hold only if the WAL is then committed to its end.
+  ///
+  /// @return null if the connection is not known
+  public @Nullable CompletionStage<Outcomes> fence(long id, long afterPosition) {
+    ConnectionReceipts connection;
+    synchronized (this) {
+      connection = connections.get(id);
+    }
+    return connection == null
+        ? null
+        : connection
+            .activity()
+            .stop()
+            .thenApply(_ -> {
+              collect();
+              return recorded.outcomes(id, afterPosition, ConnectionReceipts.NO_EFFECT - 1);
+            });
+  }
+
   /// No frame that is appended from now on ends before this.
-  long nextSequence() {
+  public long nextSequence() {
     return appendedSequence.getAsLong() + 1;
   }
 
@@ -116,6 +159,7 @@ public final class ReceiptLog {
           reader.add(chunk);
         }
       }
+      recorded.addChunks(chunk);
     }
     collected.clear();
   }
@@ -164,7 +208,7 @@ public final class ReceiptLog {
       synchronized (ReceiptLog.this) {
         collect();
         if (isReset) {
-          open.stream() // the outcomes of any further connections are unknown
+          connections.values().stream() // the outcomes of any further connections are unknown
               .limit((Batch.MAX_BYTES - BACKLOG_BYTES) / ConnectionReceipts.HEADER_BYTES)
               .forEach(connection -> connection.repeatHeader(pending));
         }

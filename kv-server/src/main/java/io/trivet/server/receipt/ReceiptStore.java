@@ -12,7 +12,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /// The newest receipts of the primary that a standby follows. After its promotion they say what
-/// became of the requests on that primary's forwarding connections.
+/// became of the requests on that primary's forwarding connections. A primary also has a store of
+/// its own receipts.
 ///
 /// Receipts are stored undecoded, because almost none is ever needed. Dropping old ones only makes
 /// outcomes unknown.
@@ -64,7 +65,11 @@ public final class ReceiptStore {
     if (batch.isReset()) {
       connections.clear();
     }
-    ByteBuf in = Unpooled.wrappedBuffer(batch.chunks().array());
+    addChunks(Unpooled.wrappedBuffer(batch.chunks().array()));
+  }
+
+  /// Reads all chunks in a buffer.
+  synchronized void addChunks(ByteBuf in) {
     while (in.isReadable()) {
       if (ConnectionReceipts.isOfReads(in.getLong(in.readerIndex()))) {
         addReads(in);
@@ -130,19 +135,24 @@ public final class ReceiptStore {
   /// What became of the requests of a connection beyond a position. Nothing is known before
   /// [#seal].
   synchronized Outcomes outcomes(long id, long afterPosition) {
+    return endSequence == NONE ? Outcomes.UNKNOWN : outcomes(id, afterPosition, endSequence);
+  }
+
+  /// The same if exactly the frames up to the sequence `end` survive.
+  synchronized Outcomes outcomes(long id, long afterPosition, long end) {
     Connection connection = connections.get(id);
-    if (connection == null || endSequence == NONE) {
+    if (connection == null) {
       return Outcomes.UNKNOWN;
     }
     Map<Long, Outcome> found = new HashMap<>();
     if (connection.runningPosition > afterPosition) {
-      found.put(connection.runningPosition, outcome(connection.runningSequence, Bytes.EMPTY));
+      found.put(connection.runningPosition, outcome(connection.runningSequence, Bytes.EMPTY, end));
     }
     for (ByteBuf chunk : writes.newestFirst(connection.lastChunk)) {
-      read(chunk, afterPosition).forEach(found::putIfAbsent);
+      read(chunk, afterPosition, end).forEach(found::putIfAbsent);
     }
     for (ByteBuf chunk : reads.newestFirst(connection.lastReadChunk)) {
-      read(chunk, afterPosition)
+      read(chunk, afterPosition, end)
           .forEach((position, ofRead) ->
               found.merge(
                   position, ofRead, (old, _) -> old instanceof Outcome.NotApplied ? ofRead : old));
@@ -150,8 +160,7 @@ public final class ReceiptStore {
     return new Outcomes(connection.completeAfter, found);
   }
 
-  @GuardedBy("this")
-  private Map<Long, Outcome> read(ByteBuf receipts, long afterPosition) {
+  private static Map<Long, Outcome> read(ByteBuf receipts, long afterPosition, long end) {
     Map<Long, Outcome> found = new HashMap<>();
     while (receipts.isReadable()) {
       long position = receipts.readLong();
@@ -159,7 +168,7 @@ public final class ReceiptStore {
       int length = receipts.readUnsignedShort();
       if (position > afterPosition) {
         Bytes reply = Bytes.of(ByteBufUtil.getBytes(receipts, receipts.readerIndex(), length));
-        found.put(position, outcome(sequence, reply));
+        found.put(position, outcome(sequence, reply, end));
       }
       receipts.skipBytes(length);
     }
@@ -167,13 +176,12 @@ public final class ReceiptStore {
   }
 
   /// An error may wait for a later sequence than that of its request's frame.
-  @GuardedBy("this")
-  private Outcome outcome(long sequence, Bytes reply) {
+  private static Outcome outcome(long sequence, Bytes reply, long end) {
     boolean isError = !reply.isEmpty() && reply.at(0) == '-';
     if (isError && isRefusal(reply)) {
       return Outcome.NOT_APPLIED;
     }
-    if (sequence > endSequence) {
+    if (sequence > end) {
       return isError ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
     }
     return reply.isEmpty() ? Outcome.UNKNOWN : new Outcome.Replied(reply);

@@ -29,6 +29,7 @@ public final class SessionReceipts {
   private long firstSequence;
   private boolean isOpen;
   private boolean isRead;
+  private boolean hasEnded;
 
   /// @param requestPosition of the request that the session is about to execute
   /// @param peerVersion of the forwarding connection
@@ -37,6 +38,15 @@ public final class SessionReceipts {
     this.reads = peerVersion >= PeerVersions.WITH_LARGE_REQUESTS ? new ReadReceipts() : null;
     this.connection = connection;
     this.requestPosition = requestPosition;
+    connection.activity().retain();
+  }
+
+  /// The session has no running request, and will start none.
+  public void end() {
+    if (!hasEnded) {
+      hasEnded = true;
+      connection.activity().release();
+    }
   }
 
   /// A request that may write is about to run, possibly not for the first time. Its frame must not

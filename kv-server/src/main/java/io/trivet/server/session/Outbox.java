@@ -292,7 +292,7 @@ public final class Outbox {
     if (dataReplies != null && sequence > 0) {
       dataReplies.add(bytesBefore, bytesAfter);
     }
-    if (receipts != null) {
+    if (receipts != null && !isClosed) { // a later reply may only report the cancellation
       receipts.replied(open == null ? Unpooled.EMPTY_BUFFER : open, bytesBefore, sequence);
     }
     if (sequence > neededByOpen) {
@@ -634,6 +634,16 @@ public final class Outbox {
     }
     while (!waiting.isEmpty()) {
       dropLast();
+    }
+  }
+
+  /// The last request of a closing connection has ended, possibly with a reply after [#close].
+  public void endRequests() {
+    if (isClosed) {
+      close();
+    }
+    if (receipts != null) {
+      receipts.end();
     }
   }
 

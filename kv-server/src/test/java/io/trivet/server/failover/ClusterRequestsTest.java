@@ -13,6 +13,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +37,12 @@ final class ClusterRequestsTest {
   @Test
   void forwardedWritesTakeEffectOnceAndInOrderThroughAFailover() {
     TestSeeds.required(1).forEach(seed -> runFailover(SimPlant.NONE, seed));
+  }
+
+  @Test
+  void forwardedWritesTakeEffectOnceAndInOrderThroughConnectionResets() {
+    TestSeeds.required(1)
+        .forEach(seed -> run(SimPlant.NONE, seed, ClusterRequestsTest::resetDuringPipelines));
   }
 
   /// Compares every byte on the network, and when it was sent.
@@ -112,6 +119,7 @@ final class ClusterRequestsTest {
                 cluster.awaitRedundancy();
                 cluster.machines.areClientsHeld = false;
                 bursts.run();
+                resetNowAndThen(cluster.machines, 5);
               },
               () -> {},
               () -> {});
@@ -120,13 +128,55 @@ final class ClusterRequestsTest {
         });
   }
 
+  private static void resetNowAndThen(SimMachines machines, int times) {
+    if (times > 0) {
+      machines.world.after(
+          machines.world.between(0, 1_000 * MS),
+          () -> {
+            machines.network.resetForwarding();
+            resetNowAndThen(machines, times - 1);
+          });
+    }
+  }
+
+  private static void resetDuringPipelines(SimLedgers ledgers) {
+    SimMachines machines = ledgers.machines;
+    machines.areClientsHeld = true;
+    ledgers.settle(new CommitPolicy(WritePolicy.IN_SYNC, AckLevel.WRITTEN, 1));
+    SimulatedGroup group = ledgers.groups.getFirst();
+    SimConnection client =
+        new SimConnection(machines, SimulatedCluster.nodePort(voterOf(group)), false);
+    for (int reset = 0; reset < 30; reset++) {
+      List<SimRequest> sent = appendThree(group, client);
+      ledgers.simulation.pass(ledgers.world.between(0, 3 * MS));
+      machines.network.resetForwarding();
+      ledgers.await("the replies", () -> sent.getLast().isOver);
+      List<SimRequest> next = appendThree(group, client);
+      ledgers.await("a new connection", () -> next.getLast().isOver);
+
+      assertThat(sent).allMatch(SimRequest::isAcknowledged);
+    }
+  }
+
+  private static SimMachine voterOf(SimulatedGroup group) {
+    return group.copies().stream()
+        .filter(copy -> !group.holders().contains(copy))
+        .findFirst()
+        .orElseThrow()
+        .machine;
+  }
+
   private static void runFailover(SimPlant plant, long seed) {
+    run(plant, seed, ClusterRequestsTest::failOver);
+  }
+
+  private static void run(SimPlant plant, long seed, Consumer<SimLedgers> scenario) {
     SimLedgers ledgers = new SimLedgers(seed, plant);
     SimSeeds.run(
         ClusterRequestsTest.class,
         seed,
         () -> {
-          ledgers.simulation.runWith(() -> failOver(ledgers));
+          ledgers.simulation.runWith(() -> scenario.accept(ledgers));
           return ledgers;
         });
   }
@@ -139,12 +189,7 @@ final class ClusterRequestsTest {
     machines.areClientsHeld = true;
     ledgers.settle(new CommitPolicy(WritePolicy.IN_SYNC, AckLevel.WRITTEN, 1));
     SimMachine primary = SimLedgers.primaryOf(group).machine;
-    SimMachine voter =
-        group.copies().stream()
-            .filter(copy -> !group.holders().contains(copy))
-            .findFirst()
-            .orElseThrow()
-            .machine;
+    SimMachine voter = voterOf(group);
     SimConnection client = new SimConnection(machines, SimulatedCluster.nodePort(voter), false);
     List<SimRequest> sent = new ArrayList<>(appendThree(group, client));
     ledgers.await("a forwarding connection", () -> sent.getLast().isOver);

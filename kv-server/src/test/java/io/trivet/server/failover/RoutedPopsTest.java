@@ -10,6 +10,7 @@ import io.trivet.testing.TestSeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,23 @@ final class RoutedPopsTest {
 
   @Test
   void popsNeedNoPrepareAndTakeEachJobOnceThroughAFailoverOfTheirHome() {
+    run(ledgers ->
+        ledgers.failAtFrame(
+            4 + ledgers.world.random.nextInt(8),
+            copy -> ledgers.machines.stopFor(copy.machine, 1_500 * MS, copy.machine::killed)));
+  }
+
+  @Test
+  void popsTakeEachJobOnceThroughConnectionResets() {
+    run(ledgers -> {
+      for (int reset = 0; reset < 20; reset++) {
+        ledgers.simulation.pass(ledgers.world.between(0, 50 * MS));
+        ledgers.machines.network.resetForwarding();
+      }
+    });
+  }
+
+  private static void run(Consumer<SimLedgers> fault) {
     TestSeeds.required(1)
         .forEach(seed -> {
           SimLedgers ledgers = new SimLedgers(seed, SimPlant.NONE);
@@ -31,13 +49,13 @@ final class RoutedPopsTest {
               RoutedPopsTest.class,
               seed,
               () -> {
-                ledgers.simulation.runWith(() -> drainQueue(ledgers));
+                ledgers.simulation.runWith(() -> drainQueue(ledgers, fault));
                 return ledgers;
               });
         });
   }
 
-  private static void drainQueue(SimLedgers ledgers) {
+  private static void drainQueue(SimLedgers ledgers, Consumer<SimLedgers> fault) {
     SimMachines machines = ledgers.machines;
     machines.areClientsHeld = true;
     ledgers.settle(new CommitPolicy(WritePolicy.IN_SYNC, AckLevel.WRITTEN, 1));
@@ -62,9 +80,7 @@ final class RoutedPopsTest {
     List<SimCopy> decisions = new ArrayList<>();
     near.onTransactionFrame = decisions::add;
     workers.forEach(worker -> work(worker, pop, JOBS.size() / WORKERS - 1, taken));
-    ledgers.failAtFrame(
-        4 + ledgers.world.random.nextInt(8),
-        copy -> machines.stopFor(copy.machine, 1_500 * MS, copy.machine::killed));
+    fault.accept(ledgers);
     ledgers.await("the other pops", () -> areIdle.getAsBoolean() && !ledgers.isFaultPending());
 
     assertThat(taken).containsExactlyInAnyOrderElementsOf(JOBS);

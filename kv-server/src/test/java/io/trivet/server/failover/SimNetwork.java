@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// does, until whoever waits gives up.
 final class SimNetwork {
   private static final int MACHINES = 100;
+  private static final byte[] FORWARDING_MAGIC = {'T', 'R', 'V', 'F'};
 
   /// After which the probes of a connection with SO_KEEPALIVE have found its peer gone.
   private static final long KEEP_ALIVE_NS = 5_000 * MS;
@@ -43,6 +45,9 @@ final class SimNetwork {
 
   /// Ends whose bytes a cut holds up.
   private final Set<End> held = new LinkedHashSet<>();
+
+  /// The dialing ends of open forwarding connections.
+  private final Set<End> forwarding = new LinkedHashSet<>();
 
   private long trace;
 
@@ -101,6 +106,25 @@ final class SimNetwork {
     }
     held.forEach(End::release);
     held.clear();
+  }
+
+  /// Resets every forwarding connection, as a firewall does that has lost its state. Half of the
+  /// primaries do not notice, and receive late what was in flight.
+  void resetForwarding() {
+    for (End near : List.copyOf(forwarding)) {
+      End far = Objects.requireNonNull(near.peer);
+      List<Consumer<End>> inFlight = List.copyOf(near.underWay);
+      near.underWay.clear();
+      far.underWay.clear();
+      near.ended();
+      if (world.chance(50)) {
+        far.ended();
+      } else {
+        world.after(world.between(0, 100 * MS), () -> inFlight.forEach(each -> each.accept(far)));
+        world.after(KEEP_ALIVE_NS, far::ended);
+      }
+      far.isClosed = true;
+    }
   }
 
   /// Connects to whoever listens there.
@@ -180,6 +204,9 @@ final class SimNetwork {
     @Override
     public void send(byte[] bytes) {
       if (!owner.run().isGone() && !isClosed) {
+        if (Arrays.mismatch(bytes, FORWARDING_MAGIC) == FORWARDING_MAGIC.length) {
+          forwarding.add(this);
+        }
         record(bytes);
         toPeer(to -> to.arrived(bytes));
       }
@@ -189,6 +216,7 @@ final class SimNetwork {
     public void close() {
       if (!isClosed) {
         isClosed = true;
+        forwarding.remove(this);
         End other = Objects.requireNonNull(peer);
         if (channel.hasOption(ChannelOption.SO_LINGER, 0)
             && !areJoined(machine(), other.machine())) {
@@ -246,6 +274,7 @@ final class SimNetwork {
 
     private void ended() {
       isClosed = true;
+      forwarding.remove(this);
       channel.receiveEnd();
     }
   }

@@ -3,7 +3,10 @@ package io.trivet.server.forward;
 import static io.trivet.server.forward.LiveMembers.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
 import io.trivet.raft.PeerVersions;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.receipt.PrimaryReceipts;
@@ -15,6 +18,8 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -394,7 +399,68 @@ final class LostWriteTest {
   }
 
   @Test
-  void aWriteIsInDoubtIfOnlyTheConnectionBroke() throws IOException {
+  void theSamePrimaryHasTheRepliesIfOnlyTheConnectionBroke() throws IOException {
+    execute(client, "INCR " + key, "INCR " + key);
+    members.breakConnections(2);
+    failing.mayAnswer(true);
+
+    assertThat(client.next(2)).containsExactly("11", "12");
+    assertThat(client.ask("GET", key)).isEqualTo("12");
+  }
+
+  @Test
+  void theSamePrimaryDoesNotAnswerAWriteThatItCannotCommit() throws IOException {
+    long before = endOfLog();
+    execute(client, "INCR " + key);
+    AtomicBoolean isAsked = new AtomicBoolean();
+    members.replace(
+        2,
+        2,
+        (channel, protocol) -> {
+          members.member(2, 2).listener().take(channel, protocol);
+          isAsked.set(true);
+        });
+    members.breakConnections(2);
+    await(isAsked::get);
+    for (int turn = 0; turn < 10; turn++) {
+      members.member(2, 2).listener().passLoops().join();
+    }
+    replicate();
+    failOver(before);
+
+    assertThat(client.next()).isEqualTo("1");
+  }
+
+  @Test
+  void aWriteThatBreaksEveryConnectionIsNotResentForEver() throws IOException {
+    failing.mayAnswer(true);
+    AtomicInteger attempts = new AtomicInteger();
+    members.replace(
+        2,
+        2,
+        (channel, protocol) -> {
+          channel
+              .pipeline()
+              .addLast(
+                  new SimpleChannelInboundHandler<ByteBuf>() {
+                    @Override
+                    protected void channelRead0(ChannelHandlerContext ctx, ByteBuf request) {
+                      attempts.incrementAndGet();
+                      var _ = ctx.close();
+                    }
+                  });
+          members.member(2, 2).listener().take(channel, protocol);
+        });
+    members.breakConnections(2);
+
+    assertThat(client.ask("INCR", key)).startsWith("INDOUBT");
+    assertThat(attempts).hasValueBetween(Parcel.MAX_SENDS - 1, Parcel.MAX_SENDS);
+  }
+
+  @Test
+  void belowPeerVersion4AWriteIsInDoubtIfOnlyTheConnectionBroke() throws IOException {
+    close();
+    open(PeerVersions.WITH_ROSTER);
     execute(client, "INCR " + key);
     replicate();
     members.breakConnections(2);

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -85,6 +87,45 @@ final class ReceiptsTest {
     assertThat(outcome(2_000)).isInstanceOf(Outcome.Replied.class);
     assertThat(outcome(3_001)).isEqualTo(Outcome.NOT_APPLIED);
     assertThat(store.outcomes(blocked.id(), 0).of(7)).isEqualTo(Outcome.NOT_APPLIED);
+  }
+
+  @Test
+  void thePrimaryReportsAConnectionOnlyWhenItsSessionsHaveEnded() {
+    EmbeddedChannel socket = new EmbeddedChannel();
+    connection.attach(socket);
+    SessionReceipts session = new SessionReceipts(connection, () -> 1, 4);
+    session.begin();
+    Receipt pop = session.current(2);
+    pop.suspend();
+    connection.suspend(2);
+    var _ = connection.begin(3);
+
+    CompletableFuture<Outcomes> fenced = log.fence(connection.id(), 0).toCompletableFuture();
+    assertThat(socket.isOpen()).isFalse();
+    pop.resume();
+    pop.complete(Reply.integer(7), 11);
+    session.end();
+
+    assertThat(fenced).isDone();
+    assertThat(LongStream.rangeClosed(1, 4).mapToObj(fenced.join()::of))
+        .containsExactly(
+            new Outcome.Replied(Bytes.utf8(":7\r\n")),
+            Outcome.NOT_APPLIED,
+            Outcome.UNKNOWN,
+            Outcome.NOT_APPLIED);
+  }
+
+  @Test
+  void theOldestClosedConnectionIsForgotten() {
+    connection.attach(new EmbeddedChannel());
+    for (int closed = 0; closed < ReceiptLog.MAX_DISCONNECTED; closed++) {
+      assertThat(log.fence(connection.id(), 0)).isCompleted();
+      EmbeddedChannel socket = new EmbeddedChannel();
+      log.open().attach(socket);
+      var _ = socket.close();
+    }
+
+    assertThat(log.fence(connection.id(), 0)).isNull();
   }
 
   /// Few reads per batch fill the standby's store, and many the primary's backlog.
