@@ -5,6 +5,7 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -63,6 +64,22 @@ final class BlobFile {
     }
   }
 
+  /// Whether RocksDB has finished writing the file. Reads only its last bytes.
+  static boolean hasFooter(Path file) throws IOException {
+    try (InputStream input = Files.newInputStream(file)) {
+      input.skipNBytes(Files.size(file) - FOOTER_BYTES);
+      byte[] end = input.readNBytes(FOOTER_BYTES);
+      return end.length == FOOTER_BYTES
+          && isFooter(ByteBuffer.wrap(end).order(ByteOrder.LITTLE_ENDIAN));
+    } catch (NoSuchFileException _) {
+      return false;
+    }
+  }
+
+  private static boolean isFooter(ByteBuffer bytes) {
+    return hasChecksumAt(bytes, FOOTER_BYTES - Integer.BYTES) && bytes.getInt(0) == MAGIC;
+  }
+
   private boolean isValid(long footerAt) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     header.putInt(MAGIC).putInt(1).put(COMPRESSION_AT, RocksSettings.BLOB_COMPRESSION.getValue());
@@ -76,9 +93,7 @@ final class BlobFile {
       }
     }
     ByteBuffer footer = read(FOOTER_BYTES);
-    return hasChecksumAt(footer, FOOTER_BYTES - Integer.BYTES)
-        && footer.getInt() == MAGIC
-        && footer.getLong() == records;
+    return isFooter(footer) && footer.getLong(Integer.BYTES) == records;
   }
 
   private boolean isRecordValid() throws IOException {

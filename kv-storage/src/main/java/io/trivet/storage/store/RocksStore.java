@@ -135,18 +135,14 @@ final class RocksStore implements CheckpointStore {
       List<Path> files = new ArrayList<>();
       listing.forEach(files::add);
       if (files.isEmpty()
-          || !tombstones.isIdle()
+          || tombstones.isCompacting()
           || database.getLongProperty("rocksdb.num-running-compactions") > 0
           || database.getLongProperty("rocksdb.num-running-flushes") > 0) {
         return;
       }
       Set<String> live = Set.copyOf(names(database.getLiveFiles(false)));
       for (Path file : files) {
-        try {
-          if (!live.contains(String.valueOf(file.getFileName()))) {
-            BlobFile.check(file, "");
-          }
-        } catch (CorruptStoreException _) {
+        if (!live.contains(String.valueOf(file.getFileName())) && !BlobFile.hasFooter(file)) {
           Files.deleteIfExists(file);
         }
       }

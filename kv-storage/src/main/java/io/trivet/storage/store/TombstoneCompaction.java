@@ -56,6 +56,7 @@ final class TombstoneCompaction implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile boolean isEnabled;
   private volatile boolean isEager;
+  private volatile boolean isCompacting;
   private double copiedShare; // the compacting thread's
 
   TombstoneCompaction(RocksDB database, LongSupplier freeBytes, ThreadFactory factory) {
@@ -87,6 +88,11 @@ final class TombstoneCompaction implements AutoCloseable {
   /// Whether all requests are served.
   boolean isIdle() {
     return requests.get() == 0;
+  }
+
+  /// Whether it may be writing files, which RocksDB does not count as a running compaction.
+  boolean isCompacting() {
+    return isCompacting;
   }
 
   private void start() {
@@ -248,12 +254,14 @@ final class TombstoneCompaction implements AutoCloseable {
     try (CompactionOptions options = new CompactionOptions()) {
       options.setOutputFileSizeLimit(fileBytes);
       options.setCompression(CompressionType.DISABLE_COMPRESSION_OPTION); // means: the level's
+      isCompacting = true;
       database.compactFiles(options, List.of(file.fileName()), level, 0, null);
       return true;
     } catch (RocksDBException e) {
       LOG.info("a compaction of deleted rows ended early reason={}", e.getMessage());
       return false;
     } finally {
+      isCompacting = false;
       done.countDown();
     }
   }

@@ -103,6 +103,15 @@ final class BlobFileTest {
     assertThat(unfinished).doesNotExist();
   }
 
+  @Test
+  void onlyAWholeFileHasAFooter() throws IOException {
+    assertThat(BlobFile.hasFooter(file)).isTrue();
+    for (int length : new int[] {0, 31, FIRST_VALUE_AT, bytes.length - 1}) {
+      Files.write(file, Arrays.copyOf(bytes, length));
+      assertThat(BlobFile.hasFooter(file)).as("%d bytes", length).isFalse();
+    }
+  }
+
   private void flip(int at, int bit) throws IOException {
     byte[] changed = bytes.clone();
     changed[at] ^= (byte) (1 << bit);
