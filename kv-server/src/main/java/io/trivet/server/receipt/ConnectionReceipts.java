@@ -2,9 +2,12 @@ package io.trivet.server.receipt;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.trivet.storage.value.Bytes;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// The receipts of one forwarding connection at its primary, until the [ReceiptLog] collects them.
 ///
@@ -18,7 +21,7 @@ import java.nio.ByteBuffer;
 /// receipt = position 8 | sequence 8 | length 2 | reply
 /// ```
 ///
-/// No request beyond `begun` has started; [#CLOSED] stands for a closed connection. The position
+/// No request beyond `begun` has started; [#CLOSED] stands for a forgotten connection. The position
 /// and sequence in the header are the newest receipt without a reply, or 0. It moves to the others
 /// when another request takes its place, so every request that has started has a receipt.
 ///
@@ -45,6 +48,8 @@ public final class ConnectionReceipts {
   /// A buffer that has held a longer reply is freed, because each blocked client has one.
   private static final int KEPT_REPLY_BYTES = 512;
 
+  private record Retained(long position, long sequence, Bytes reply) {}
+
   private final ReceiptLog log;
   private final long id;
   private final ConnectionReceipts reads;
@@ -65,6 +70,11 @@ public final class ConnectionReceipts {
 
   @GuardedBy("this")
   private long runningSequence;
+
+  /// The reply to the newest request, if that has waited. A silent break takes seconds to notice,
+  /// in which other connections may displace the receipt of a popped element from the stores.
+  @GuardedBy("this")
+  private @Nullable Retained retained;
 
   /// Whether the log knows that there is something to collect.
   @GuardedBy("this")
@@ -142,6 +152,7 @@ public final class ConnectionReceipts {
         isFull = add(runningPosition, runningSequence, Unpooled.EMPTY_BUFFER, 0, 0);
       }
       begun = begun == CLOSED ? CLOSED : Math.max(begun, position);
+      retained = null;
       runningPosition = position;
       runningSequence = sequence;
       list();
@@ -164,6 +175,26 @@ public final class ConnectionReceipts {
     }
     if (isFull) {
       log.collect();
+    }
+  }
+
+  /// Keeps the reply of a request that has waited, until another request starts.
+  synchronized void retain(long position, long sequence, ByteBuf reply) {
+    if (reply.readableBytes() <= MAX_REPLY_BYTES) {
+      retained = new Retained(position, sequence, Bytes.of(ByteBufUtil.getBytes(reply)));
+    }
+  }
+
+  synchronized int retainedBytes() {
+    return retained == null ? 0 : retained.reply().length();
+  }
+
+  /// Records the retained reply again, as the newest receipt.
+  synchronized void repeatRetained() {
+    if (retained != null) {
+      ByteBuf reply = Unpooled.wrappedBuffer(retained.reply().array());
+      var _ = add(retained.position(), retained.sequence(), reply, 0, reply.readableBytes());
+      list();
     }
   }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// 0144).
 ///
 /// Threads: any. Locks are taken in the order log, connection, `changed`. Bounded by
-/// [Batch#MAX_BYTES] per standby, one [ReceiptStore] and [#MAX_DISCONNECTED].
+/// [Batch#MAX_BYTES] per standby, one [ReceiptStore] and [#MAX_DISCONNECTED_BYTES].
 public final class ReceiptLog {
   /// A standby that falls further behind starts over.
   private static final int BACKLOG_BYTES = Batch.MAX_BYTES / 2;
@@ -35,8 +35,13 @@ public final class ReceiptLog {
   /// A buffer that has grown beyond this is not reused.
   private static final int KEPT_BYTES = 64 << 10;
 
-  /// The receipts of so many closed connections are kept.
-  static final int MAX_DISCONNECTED = 1_024;
+  /// The receipts of closed connections are kept within this much heap.
+  static final int MAX_DISCONNECTED_BYTES = 2 << 20;
+
+  /// What a closed connection counts for, without its retained reply.
+  static final int CONNECTION_BYTES = 512;
+
+  private record Disconnected(ConnectionReceipts connection, int bytes) {}
 
   /// The chunks of some [ConnectionReceipts].
   ///
@@ -60,7 +65,10 @@ public final class ReceiptLog {
   private final Map<Long, ConnectionReceipts> connections = new LinkedHashMap<>();
 
   @GuardedBy("this")
-  private final Queue<ConnectionReceipts> disconnected = new ArrayDeque<>();
+  private final Queue<Disconnected> disconnected = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private int disconnectedBytes;
 
   @GuardedBy("this")
   private final List<Reader> readers = new ArrayList<>();
@@ -101,9 +109,13 @@ public final class ReceiptLog {
 
   /// Keeps the receipts of a connection whose socket has closed, in place of the oldest such.
   synchronized void disconnected(ConnectionReceipts connection) {
-    disconnected.add(connection);
-    if (disconnected.size() > MAX_DISCONNECTED) {
-      disconnected.remove().close();
+    int bytes = CONNECTION_BYTES + connection.retainedBytes();
+    disconnected.add(new Disconnected(connection, bytes));
+    disconnectedBytes += bytes;
+    while (disconnectedBytes > MAX_DISCONNECTED_BYTES) {
+      Disconnected oldest = disconnected.remove();
+      disconnectedBytes -= oldest.bytes();
+      oldest.connection().close();
     }
     collect();
   }
@@ -123,6 +135,7 @@ public final class ReceiptLog {
             .activity()
             .stop()
             .thenApply(_ -> {
+              connection.repeatRetained();
               collect();
               return recorded.outcomes(id, afterPosition, ConnectionReceipts.NO_EFFECT - 1);
             });
@@ -162,6 +175,9 @@ public final class ReceiptLog {
       recorded.addChunks(chunk);
     }
     collected.clear();
+    if (readers.isEmpty()) {
+      readBytesLeft.set(READ_BYTES);
+    }
   }
 
   /// Starts the receipts for one standby.

@@ -18,8 +18,8 @@ import java.util.Map;
 /// Receipts are stored undecoded, because almost none is ever needed. Dropping old ones only makes
 /// outcomes unknown.
 ///
-/// Threads: any. Bounded by the [StoredChunks] of writes and of reads, and by the primary's open
-/// connections.
+/// Threads: any. Bounded by the [StoredChunks] of writes and of reads, and by the connections that
+/// the primary's [ReceiptLog] knows.
 public final class ReceiptStore {
   private static final long NONE = -1;
 

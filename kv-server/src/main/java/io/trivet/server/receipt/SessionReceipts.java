@@ -154,6 +154,7 @@ public final class SessionReceipts {
         new RespEncoder().write(reply, encoded, protocol);
       }
       connection.complete(position, sequence, encoded, 0);
+      connection.retain(position, sequence, encoded);
     }
   }
 }

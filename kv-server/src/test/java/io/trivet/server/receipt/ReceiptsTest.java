@@ -116,9 +116,27 @@ final class ReceiptsTest {
   }
 
   @Test
+  void otherConnectionsDoNotDisplaceAPoppedElementAtThePrimary() {
+    ConnectionReceipts blocked = log.open();
+    blocked.attach(new EmbeddedChannel());
+    SessionReceipts session = new SessionReceipts(blocked, () -> 1, 4);
+    session.begin();
+    session.current(2).complete(Reply.integer(7), 11);
+    session.end();
+    for (int position = 1; position <= 3_000; position++) {
+      execute(position, 1, "+" + "x".repeat(1_000));
+    }
+
+    assertThat(log.fence(blocked.id(), 0).thenApply(outcomes -> outcomes.of(1)))
+        .isCompletedWithValue(new Outcome.Replied(Bytes.utf8(":7\r\n")));
+  }
+
+  @Test
   void theOldestClosedConnectionIsForgotten() {
     connection.attach(new EmbeddedChannel());
-    for (int closed = 0; closed < ReceiptLog.MAX_DISCONNECTED; closed++) {
+    for (int closed = 0;
+        closed < ReceiptLog.MAX_DISCONNECTED_BYTES / ReceiptLog.CONNECTION_BYTES;
+        closed++) {
       assertThat(log.fence(connection.id(), 0)).isCompleted();
       EmbeddedChannel socket = new EmbeddedChannel();
       log.open().attach(socket);

@@ -204,7 +204,7 @@ final class CrossShardCall {
   }
 
   /// As in Redis, a command that does not wait is executed although its client has left. Another
-  /// node has answered INDOUBT by now, and the sooner that is decided the better.
+  /// node may be waiting for its outcome, so the sooner that is decided the better.
   void disconnected() {
     if (blocking != null || session.isOtherNode()) {
       ending = Ending.RECALLED;
