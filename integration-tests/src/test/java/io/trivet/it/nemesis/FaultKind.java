@@ -29,6 +29,10 @@ enum FaultKind {
   CUT_FROM_ONE,
   /// Nobody reaches the ports of its clients; the members go on among themselves.
   CUT_FROM_CLIENTS,
+
+  /// The busy connections to its peer port are reset, and it does not notice. New ones succeed.
+  RESET_CONNECTIONS,
+
   /// kill -9, and what was not synced is gone from its disk; started again.
   POWER_LOSS,
   /// One sync fails, and those after it work; started again if that ended it.
@@ -59,7 +63,8 @@ enum FaultKind {
 
   private static final Set<FaultKind> OF_PROCESSES = EnumSet.of(KILL, KILL_TWO, KILL_ALL, PAUSE);
   private static final Set<FaultKind> OF_LINKS =
-      EnumSet.of(ISOLATE, CUT_FROM_MEMBERS, DEAF, MUTE, CUT_FROM_ONE, CUT_FROM_CLIENTS);
+      EnumSet.of(
+          ISOLATE, CUT_FROM_MEMBERS, DEAF, MUTE, CUT_FROM_ONE, CUT_FROM_CLIENTS, RESET_CONNECTIONS);
   private static final Set<FaultKind> OF_MACHINES =
       EnumSet.of(
           POWER_LOSS, POWER_LOSS_ALL, SYNC_ERROR, SLOW_DISK, DISK_FULL, CLOCK_JUMP, WIPED_DISK);

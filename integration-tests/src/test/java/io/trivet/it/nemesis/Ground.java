@@ -94,6 +94,9 @@ public sealed interface Ground extends AutoCloseable permits LoopbackGround, Nam
   /// Drops from now on all that anybody sends to the ports on which a member serves clients.
   void cutClients(int member);
 
+  /// For a moment, answers every packet to a member's peer port with a reset.
+  void resetPeers(int member);
+
   /// Undoes all cuts.
   void heal();
 

@@ -59,6 +59,11 @@ public final class LoopbackGround implements Ground {
   }
 
   @Override
+  public void resetPeers(int member) {
+    throw new UnsupportedOperationException("the loopback has no firewall of its own");
+  }
+
+  @Override
   public void cutClients(int member) {
     throw new UnsupportedOperationException("no port on the loopback can be closed to others");
   }

@@ -97,6 +97,13 @@ final class NamespaceGround implements Ground {
   }
 
   @Override
+  public void resetPeers(int member) {
+    String rule = "INPUT -p tcp --dport " + PEER_PORT + " -j REJECT --reject-with tcp-reset";
+    firewall(member, ("-A " + rule).split(" "));
+    firewall(member, ("-D " + rule).split(" "));
+  }
+
+  @Override
   public void heal() {
     for (int place = 0; place <= members; place++) {
       firewall(place, "-F", "INPUT");

@@ -4,16 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A replication group, a cluster, and a cluster that moves and splits its shards, in network
 /// namespaces under faults that seeds choose.
 ///
-/// `.ci/nemesis [cluster|transactions|elastic] RUNS SECONDS SEED KINDS` runs one of them alone and
-/// longer; a seed that failed begins with the same faults again. Each run prints its line, and all
-/// their sums; one that is not clean leaves its history in integration-tests/target/nemesis/SEED-*.
-/// Needs root and promtool, and fails where the machine refuses.
+/// `.ci/nemesis [cluster|transactions|rules|elastic] RUNS SECONDS SEED KINDS` runs one of them
+/// alone and longer; a seed that failed begins with the same faults again. Each run prints its
+/// line, and all their sums; one that is not clean leaves its history in
+/// integration-tests/target/nemesis/SEED-*. Needs root and promtool, and fails where the machine
+/// refuses.
 @Tag("nemesis")
 final class NemesisIT {
   private static final int MEMBERS = 3;
@@ -45,6 +47,11 @@ final class NemesisIT {
   @Test
   void transactionsAcrossShardsAreStrictlySerializable() throws Exception {
     check(NemesisIT::transactions, 2, 15);
+  }
+
+  @Test
+  void rulesChangeUnderLoadAndFaults() throws Exception {
+    check(NemesisIT::rules, 2, 25);
   }
 
   @Test
@@ -81,12 +88,22 @@ final class NemesisIT {
   }
 
   private static RunReport transactions(NemesisRun run, long seed, GapTable gaps) throws Exception {
+    return shortRun(run, seed, gaps, Nemesis::following);
+  }
+
+  private static RunReport rules(NemesisRun run, long seed, GapTable gaps) throws Exception {
+    return shortRun(run, seed, gaps, plan -> new RuleNemesis(plan, seed));
+  }
+
+  private static RunReport shortRun(
+      NemesisRun run, long seed, GapTable gaps, Function<FaultPlan, Nemesis> nemesis)
+      throws Exception {
     Ground ground = new NamespaceGround(MEMBERS);
     FaultPlan plan = new FaultPlan(seed, FaultKind.aimedOn(ground));
     return run.run(
         ground,
         (g, folder) -> new TrivetCluster(g, folder, plan.kinds(), seed),
-        Nemesis.following(plan),
+        nemesis.apply(plan),
         gaps);
   }
 

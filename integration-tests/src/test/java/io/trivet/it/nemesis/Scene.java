@@ -204,6 +204,7 @@ final class Scene {
       case MUTE -> others(number).forEach(peer -> ground.cut(number, peer));
       case CUT_FROM_ONE -> cutBoth(number, another(number, other));
       case CUT_FROM_CLIENTS -> ground.cutClients(number);
+      case RESET_CONNECTIONS -> ground.resetPeers(number);
       case POWER_LOSS -> {
         victim.kill();
         victim.machine().cutPower();
