@@ -75,7 +75,7 @@ final class ReleasedUpgradeIT {
         assertThat(answersOldHandshake(1)).isTrue();
         assertThat(kv(new Doctor(), cluster.address(1)).output())
             .contains("n1 has an open peer port");
-        upgrade(node, load);
+        upgrade(node, () -> load.awaitMore(100));
       }
       awaitNewestVersion();
       load.awaitMore(100);
@@ -102,7 +102,7 @@ final class ReleasedUpgradeIT {
     try (ClusterLoad load = new ClusterLoad(client(), "upgrade")) {
       for (int node : NODES) {
         assertThat(check(1).output()).contains("peer version in force: 3");
-        upgrade(node, load);
+        upgrade(node, () -> load.awaitMore(100));
         NODES.forEach(this::expectRequestsAcrossShards);
       }
       awaitNewestVersion();
@@ -110,6 +110,34 @@ final class ReleasedUpgradeIT {
       grow();
       assertThat(load.lost()).isEmpty();
     }
+  }
+
+  @Test
+  void aRunningJobQueueLosesNoJobThroughAnUpgradeAndItsFirstRule() throws IOException {
+    ClientProcess.install();
+    create("b8b2bd16");
+    List<String> program = new ArrayList<>(List.of("node", "running-queue.js", PASSWORD));
+    NODES.forEach(node -> program.add(Integer.toString(cluster.port(node))));
+    try (ClientProcess queue = new ClientProcess(program.toArray(String[]::new))) {
+      awaitJobs(queue);
+      NODES.forEach(node -> upgrade(node, () -> awaitJobs(queue)));
+      awaitNewestVersion();
+      succeed(kv(new Cluster(), "colocate", cluster.address(1), "bull:*:"));
+      until(
+          2,
+          jedis ->
+              jedis.clusterKeySlot("bull:running:1") == jedis.clusterKeySlot("bull:running:wait"));
+      awaitJobs(queue);
+
+      Patience.until(
+          () -> "jobs " + queue.call("unfinished"), () -> "[]".equals(queue.call("unfinished")));
+    }
+  }
+
+  private static void awaitJobs(ClientProcess queue) {
+    int wanted = Integer.parseInt(queue.call("processed")) + 20;
+    Patience.until(
+        () -> wanted + " jobs", () -> Integer.parseInt(queue.call("processed")) >= wanted);
   }
 
   @Test
@@ -216,11 +244,11 @@ final class ReleasedUpgradeIT {
     return kv(new Cluster(), "status", cluster.address(4));
   }
 
-  private void upgrade(int node, ClusterLoad load) {
+  private void upgrade(int node, Runnable whileStopped) {
     int other = node % NODES.size() + 1;
     succeed(check(other, "--node=n" + node, "--hand-over"));
     assertThat(cluster.process(node).terminate()).isZero();
-    load.awaitMore(100);
+    whileStopped.run();
     start(node, true, SHARD_PORTS);
     succeed(check(other));
     NODES.forEach(this::expectForwarding);
