@@ -52,6 +52,10 @@ final class WholeClusterTest {
   void changedMapMovesMembersAndLeavesNothingBehind() {
     LongStream seeds = SEEDS.oneIn(2).stream();
     long deletions = seeds.map(seed -> runMoves(SimPlant.NONE, seed)).sum();
+    // Not every seed deletes a member, and a slow machine runs only the required seeds.
+    for (long seed = 10; deletions == 0 && seed < 20 && !TestSeeds.isReplay(); seed++) {
+      deletions = runMoves(SimPlant.NONE, seed);
+    }
     System.out.printf("%,d members and copies deleted%n", deletions);
     assertThat(TestSeeds.isReplay() || deletions > 0).isTrue();
   }
