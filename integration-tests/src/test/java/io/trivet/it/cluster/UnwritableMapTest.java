@@ -2,6 +2,8 @@ package io.trivet.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.it.group.Patience;
+import io.trivet.it.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,8 +37,19 @@ final class UnwritableMapTest {
       Files.move(votes, folder.resolve("votes"));
       Files.createFile(votes);
       nodes.kill(2, 3);
+      // A leader whose followers return within the election timeout would store no vote.
+      Patience.until(() -> nodes.log(1), () -> !isRaftLeader(nodes.process(1)));
       nodes.start(2, 3);
       assertThat(nodes.awaitExit(1)).as(nodes.log(1)).isEqualTo(EXIT_IO_ERROR);
     }
+  }
+
+  private static boolean isRaftLeader(ServerProcess node) {
+    return node.endedWith().isEmpty()
+        && count(node, "elected Raft leader") > count(node, "no longer Raft leader");
+  }
+
+  private static long count(ServerProcess node, String message) {
+    return node.log().lines().filter(line -> line.contains(message)).count();
   }
 }
