@@ -42,8 +42,8 @@ class Comparison(NamedTuple):
 
 
 COMPARISONS = [
-    Comparison("MGET", multi_key(True, "MGET", 1), multi_key(False, "MGET", 1), Goal(0.5, 0.9)),
-    Comparison("MSET", multi_key(True, "MSET", 1), multi_key(False, "MSET", 1), Goal(0.3, 0.6)),
+    Comparison("MGET", multi_key(True, "MGET", 1), multi_key(False, "MGET", 1), Goal(0.55, 0.7)),
+    Comparison("MSET", multi_key(True, "MSET", 1), multi_key(False, "MSET", 1), Goal(0.35, 0.5)),
     Comparison("MGET, pipeline 16", multi_key(True, "MGET", 16), multi_key(False, "MGET", 16)),
     Comparison("MSET, pipeline 16", multi_key(True, "MSET", 16), multi_key(False, "MSET", 16)),
     Comparison("EXEC", transaction("exec-two-shards", 50), transaction("exec-one-shard", 50), Goal(0.25, 0.5)),

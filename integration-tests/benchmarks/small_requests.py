@@ -16,8 +16,8 @@ INFO_CALLS = 200
 MOST_WARM_UP_ROUNDS = 12
 
 # SET comes first, so that GET finds its keys. The goals are those of throughput and of CPU.
-CLUSTER_LOADS = {("SET", 16): (Goal(1.2, 1.8), None), ("GET", 16): (None, None),
-                 ("SET", 1): (None, Goal(1.4, 1.0)), ("GET", 1): (None, Goal(1.2, 1.0))}
+CLUSTER_LOADS = {("SET", 16): (Goal(1.3, 1.8), None), ("GET", 16): (None, None),
+                 ("SET", 1): (Goal(0.85, 1.0), Goal(1.4, 1.0)), ("GET", 1): (None, Goal(1.2, 1.0))}
 
 
 def redis_benchmark(section, arguments):
@@ -28,7 +28,7 @@ def redis_benchmark(section, arguments):
         raise Failure(f"no load of valkey-speed matches {arguments.pattern}")
     medians = {load: float(throughput.split()[0]) for load, throughput, _ in loads}
     mean, worst = statistics.geometric_mean(medians.values()), min(medians, key=medians.get)
-    rows = [[f"Geometric mean of {len(loads)} loads", f"{mean:.2f}", *Goal(1.25, 1.6).cells(mean)],
+    rows = [[f"Geometric mean of {len(loads)} loads", f"{mean:.2f}", *Goal(1.2, 1.6).cells(mean)],
             [f"Worst: {worst}", f"{medians[worst]:.2f}", *Goal(0.95, 1.1).cells(medians[worst])]]
     return (table(f"The loads of redis-benchmark against {section.valkey()}:", ["Loads", "Throughput", *COLUMNS], rows)
             + "\n\n" + table("Each load:", ["Load", "Throughput", "CPU per operation"], loads))
