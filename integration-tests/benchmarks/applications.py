@@ -1,4 +1,4 @@
-"""The sections of `cost` that run what applications do. The commands are in workloads/."""
+"""The sections that run what applications do. The commands are in workloads/."""
 import json
 import os
 import random
@@ -6,8 +6,7 @@ import statistics
 from typing import Callable, NamedTuple
 
 from client import Client
-from goals import COLUMNS, Goal
-from harness import HERE, KV, MB, Failure, call, cpu_seconds, info, kv_on_machine, ratio, run, table, timed
+from harness import HERE, KV, MB, Failure, call, cpu_seconds, info, ratio, run, table, timed
 
 KEY_DIGITS = 10
 BUSY_CORE = 0.9
@@ -91,7 +90,7 @@ def measure(section, name, servers, checkpointed):
             client.send_all(load.data(section, keys))
     options = ["--workload", HERE / "workloads" / f"{name}.txt", "-P", 16, "-r", keys, "--distribution", load.distribution,
                "--key-prefix", load.prefix, "--key-size", len(load.prefix) + KEY_DIGITS,
-               "--warmup", f"{section.scaled(3_000, 0)}ms", "--duration", f"{section.scaled(7_000, 300)}ms"]
+               "--warmup", f"{section.scaled(1_000, 0)}ms", "--duration", f"{section.scaled(3_000, 300)}ms"]
     if checkpointed:
         call(checkpointed.port, "save")
     section.settle(servers)
@@ -138,46 +137,25 @@ def details(names, turns_by_load):
 # Sections
 
 
-def applications(section, arguments):
+def applications(section):
     servers = section.all_servers()
     turns = {}
-    for name in arguments.loads:
+    for name in LOADS:
         with timed(name):
             turns[name] = measure(section, name, servers, servers[0])
     rows = []
     for name, (trivet, *peers) in turns.items():
         peer_name, faster = max(zip(section.peers, peers), key=lambda peer: median(peer[1]).per_second)
         rows.append([name, peer_name, ratio((a.cpu_us, b.cpu_us) for a, b in zip(trivet, faster)),
-                     *Goal(1.0, 1.5).ratio_cells((a.per_second, b.per_second) for a, b in zip(trivet, faster))])
-    ratios = table("Application loads with pipeline 16, against the faster peer:", ["Load", "Peer", "CPU per operation", "Throughput", *COLUMNS], rows)
+                     ratio((a.per_second, b.per_second) for a, b in zip(trivet, faster))])
+    ratios = table("Application loads with pipeline 16, in turns of 3 s after 1 s of warm-up, against the faster peer:", ["Load", "Peer", "CPU per operation", "Throughput"], rows)
     return ratios + "\n\n" + details(["Trivet", *section.peers], turns)
 
 
-def cache_aside(section, arguments):
+def cache_aside(section):
     valkey = section.valkey()
     servers = [section.trivet("--persistence", "none"), section.peer(valkey, "--appendonly", "no")]
     turns = measure(section, "caches", servers, None)
-    row = [ratio((a.per_second, b.per_second) for a, b in zip(*turns)), *Goal(1.15, 0.8).ratio_cells((a.cpu_us, b.cpu_us) for a, b in zip(*turns))]
-    ratios = table(f"Cache-aside with `persistence none`, against {valkey} without an AOF:", ["Throughput", "CPU per operation", *COLUMNS], [row])
+    row = [ratio((a.per_second, b.per_second) for a, b in zip(*turns)), ratio((a.cpu_us, b.cpu_us) for a, b in zip(*turns))]
+    ratios = table(f"Cache-aside with `persistence none`, against {valkey} without an AOF:", ["Throughput", "CPU per operation"], [row])
     return ratios + "\n\n" + details(["Trivet", valkey], {"caches": turns})
-
-
-def sessions_kept(section, arguments):
-    """On a small machine, where a type that may use only a part of `maxmemory` meets its limit."""
-    megabytes = section.scaled(180, 8)
-    options = ["--maxmemory", megabytes * MB, "--maxmemory-policy", "allkeys-lru"]
-    servers = [section.server(*kv_on_machine(512), "server", "--metrics-port", 0, *options), section.peer(section.valkey(), *options)]
-    rows = []
-    for kilobytes in (1, 8):
-        kept = []
-        for server in servers:
-            with Client(server.port) as client:
-                client("FLUSHALL")
-                numbers = range(3 * megabytes * 1_000 // kilobytes)
-                client.send_all(command for number in numbers for command in session(key("session:", number), 1_000 * kilobytes - 500))
-                section.settle([server])
-                kept.append(client("DBSIZE") / megabytes)
-        result = kept[0] / kept[1]
-        rows.append([f"{kilobytes} KB", *(f"{count:.0f}" for count in kept), f"{result:.2f}", *Goal(0.95, 1.2).cells(result)])
-    method = f"Sessions kept per MB, after writing three times a `maxmemory` of {megabytes} MB with `allkeys-lru`, on a 512 MB machine:"
-    return table(method, ["Session", "Trivet", section.valkey(), "Ratio", *COLUMNS], rows)

@@ -140,9 +140,6 @@ class SortedSet(Collection):
     def look_up(self, client, number):
         client.expect(b"%d" % self.score(number), "ZSCORE", self.key, self.element(number))
 
-    def look_up_rank(self, client, number):
-        client.expect(sum(self.score(other) < self.score(number) for other in range(self.count)), "ZRANK", self.key, self.element(number))
-
     def read_all(self, client):
         last_score = -1
         for ranks in self.batches(0, self.count):

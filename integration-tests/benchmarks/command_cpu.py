@@ -1,4 +1,4 @@
-"""The sections of `elastic` and `cost` that compare the CPU per GET and SET with that of an earlier release.
+"""The sections that compare the CPU per GET and SET with that of an earlier release.
 
 Both builds run on one core and are loaded at the same time from another, so whatever disturbs the
 machine disturbs both.
@@ -10,17 +10,15 @@ import subprocess
 import time
 from pathlib import Path
 
-from goals import COLUMNS, Goal
 from harness import KV, Cluster, Failure, call, find, ratio, table
 
 KEYS = 100_000
 LEAST_REQUESTS = 2_000
 WARM_COMPILER_CORES = 0.15
-HEADER = ["Load", "This build", "The release", "Ratio", "Event loops alone"]
+ROUNDS = 13  # a compaction adds up to 40% to the turn in which it falls, so the median needs many
 
 # A cluster of three shards has the tag b in shard 1, whose primary is on n1, and c in shard 2, on n2.
 NODE_PORT_TAGS = {" of local keys": "{b}", " of forwarded keys": "{c}"}
-NODE_PORT_METHOD = "CPU of all three nodes per operation through a node port:"
 
 
 class Build:
@@ -39,13 +37,14 @@ class Build:
                 os.sched_setaffinity(int(thread.name), {core})
 
     def warm_up(self, one_round, most_rounds):
-        """Repeats a load until the JIT compilers have little left to do. Three JVMs on two cores compile for minutes."""
+        """Repeats a load until the JIT compilers have little left to do, and returns whether they have. Three JVMs on two cores compile for minutes."""
         for _ in range(most_rounds):
             before, began = self.cpu_ns(of_compilers=True), time.monotonic_ns()
             one_round()
             used = sum(ns - before.get(thread, 0) for thread, ns in self.cpu_ns(of_compilers=True).items())
             if used < WARM_COMPILER_CORES * (time.monotonic_ns() - began):
-                return
+                return True
+        return False
 
     def cpu_ns(self, of_compilers=False):
         """By thread and its name, normally without the JIT compilers: their work ends, and is not that of a command."""
@@ -90,8 +89,9 @@ def load_both(builds, command, *load):
     return [sum(ns for name, ns in threads if name.startswith(prefix)) for prefix in ("", "loop-") for threads in used]
 
 
-def compare(section, builds, tags, seconds, goal=None, round_count=5):
-    """A row for each load, which takes `round_count` turns of so many seconds."""
+def compare(section, builds, tags):
+    """A row for each load, which takes ROUNDS turns."""
+    seconds = section.size(1.5, 0.1)
     cores = sorted(os.sched_getaffinity(0))
     loads = [(name, (command, tag, pipeline)) for name, tag in tags.items() for pipeline in (16, 1) for command in ("SET", "GET")]
     requests = {load: LEAST_REQUESTS for _, load in loads}
@@ -103,27 +103,18 @@ def compare(section, builds, tags, seconds, goal=None, round_count=5):
         requests[load] = max(LEAST_REQUESTS, round(count * seconds / (time.monotonic() - began)))
         return [ns / count for ns in used]
 
-    for _ in range(section.size(5, 2)):  # warms up the JVMs, which may use all cores for it
+    for _ in range(section.size(10, 1)):  # warms up the JVMs, which may use all cores for it
         for _, load in loads:
             turn(load)
     for build in builds:
         build.pin(cores[-1])
-    rounds = [[turn(load) for _, load in loads] for _ in range(section.size(round_count, 1))]
+    rounds = [[turn(load) for _, load in loads] for _ in range(section.size(ROUNDS, 1))]
     rows = []
     for (name, (command, _, pipeline)), turns in zip(loads, zip(*rounds)):
         new, old, new_loops, old_loops = zip(*turns)
         rows.append([f"{command}{name}, pipeline {pipeline}", *(f"{statistics.median(ns) / 1000:.2f} µs" for ns in (new, old)),
-                     ratio(zip(new, old)), ratio(zip(new_loops, old_loops)), *(goal.ratio_cells(zip(new, old))[1:] if goal else [])])
+                     ratio(zip(new, old)), ratio(zip(new_loops, old_loops))])
     return rows
-
-
-def turn_seconds(section, arguments):
-    return arguments.seconds or section.size(3, 0.2)
-
-
-def single_node(section, arguments):
-    builds = [Build([section.server(kv, "server", "--metrics-port", 0)]) for kv in (KV, arguments.released)]
-    return table("CPU per operation of a single node:", HEADER, compare(section, builds, {"": ""}, turn_seconds(section, arguments)))
 
 
 def start_clusters(section, released):
@@ -136,16 +127,14 @@ def start_clusters(section, released):
     return builds
 
 
-def node_port(section, arguments):
-    builds = start_clusters(section, arguments.released)
-    return table(NODE_PORT_METHOD, HEADER, compare(section, builds, NODE_PORT_TAGS, turn_seconds(section, arguments)))
+def report(subject, released, rows):
+    return table(f"CPU per operation of {subject}, in {ROUNDS} rounds:", ["Load", "This build", released.name, "Ratio", "Event loops alone"], rows)
 
 
-def single_shard(section, arguments):
-    """The same with a goal, against a build that has no transactions across shards.
+def single_node(section, released):
+    builds = [Build([section.trivet(kv=kv)]) for kv in (KV, released.path)]
+    return report("a single node", released, compare(section, builds, {"": ""}))
 
-    A compaction adds up to 40% to the turn in which it falls, so the median needs more rounds to be good to 3%.
-    """
-    builds = start_clusters(section, arguments.released)
-    rows = compare(section, builds, NODE_PORT_TAGS, section.scaled(3_000, 50) / 1000, Goal(1.03, 1.0), round_count=13)
-    return table(NODE_PORT_METHOD, [*HEADER, *COLUMNS], rows)
+
+def node_port(section, released):
+    return report("all three nodes, through a node port", released, compare(section, start_clusters(section, released.path), NODE_PORT_TAGS))

@@ -1,9 +1,8 @@
-"""The section of `cost` that measures transactions across shards against their cheaper alternatives, on one cluster."""
+"""The section that measures transactions across shards against their cheaper alternatives, on one cluster."""
 import statistics
 from typing import Callable, NamedTuple
 
 from command_cpu import Build
-from goals import COLUMNS, Goal
 from harness import HERE, Cluster, bench, call, find, populate, ratio, run, table
 
 KEYS = 100_000
@@ -38,20 +37,19 @@ class Comparison(NamedTuple):
     name: str
     across: Callable
     alternative: Callable
-    goal: Goal | None = None
 
 
 COMPARISONS = [
-    Comparison("MGET", multi_key(True, "MGET", 1), multi_key(False, "MGET", 1), Goal(0.55, 0.7)),
-    Comparison("MSET", multi_key(True, "MSET", 1), multi_key(False, "MSET", 1), Goal(0.35, 0.5)),
+    Comparison("MGET", multi_key(True, "MGET", 1), multi_key(False, "MGET", 1)),
+    Comparison("MSET", multi_key(True, "MSET", 1), multi_key(False, "MSET", 1)),
     Comparison("MGET, pipeline 16", multi_key(True, "MGET", 16), multi_key(False, "MGET", 16)),
     Comparison("MSET, pipeline 16", multi_key(True, "MSET", 16), multi_key(False, "MSET", 16)),
-    Comparison("EXEC", transaction("exec-two-shards", 50), transaction("exec-one-shard", 50), Goal(0.25, 0.5)),
-    Comparison("EXEC, one client", transaction("exec-two-shards", 1), transaction("exec-one-shard", 1), Goal(0.25, 0.5)),
+    Comparison("EXEC", transaction("exec-two-shards", 50), transaction("exec-one-shard", 50)),
+    Comparison("EXEC, one client", transaction("exec-two-shards", 1), transaction("exec-one-shard", 1)),
 ]
 
 
-def cross_shard(section, arguments):
+def cross_shard(section):
     cluster = Cluster(section)
     cluster.create("--shards", 3)
     return compare(section, Build(list(cluster.nodes.values())), COMPARISONS)
@@ -59,7 +57,7 @@ def cross_shard(section, arguments):
 
 def compare(section, build, comparisons):
     port = build.ports[0]
-    seconds = section.scaled(3_000, 100) / 1000
+    seconds = section.scaled(1_500, 100) / 1000
     requests = {}
     populate(port, KEYS)
 
@@ -75,12 +73,13 @@ def compare(section, build, comparisons):
         order = 1 if number % 2 else -1
         return [turn(load) for load in (comparison.across, comparison.alternative)[::order]][::order]
 
-    build.warm_up(lambda: [pair(each, 0) for each in comparisons], section.scaled(MOST_WARM_UP_ROUNDS, 1))
+    is_warm = build.warm_up(lambda: [pair(each, 0) for each in comparisons], section.scaled(MOST_WARM_UP_ROUNDS, 1))
     rounds = [[pair(each, number) for each in comparisons] for number in range(section.rounds)]
     rows = []
     for comparison, pairs in zip(comparisons, zip(*rounds)):
         rates = [(across[0], alternative[0]) for across, alternative in pairs]
         medians = ["{:,.0f}/s, {:.0f} µs".format(*map(statistics.median, zip(*turns))) for turns in zip(*pairs)]
-        rows.append([comparison.name, *medians, *(comparison.goal.ratio_cells(rates) if comparison.goal else [ratio(rates), "-", "-", "-"])])
-    method = "Throughput of one node port of three shards, and CPU of all nodes per request:"
-    return table(method, ["Load", "Atomic across shards", "Not atomic, or one shard", "Ratio", *COLUMNS], rows)
+        rows.append([comparison.name, *medians, ratio(rates)])
+    method = ("Throughput of one node port of three shards, and CPU of all nodes per request."
+              f" The JIT compilers were {'nearly idle' if is_warm else 'still busy'} after the warm-up.")
+    return table(method, ["Load", "Atomic across shards", "Not atomic, or one shard", "Ratio"], rows)

@@ -1,4 +1,4 @@
-"""What the benchmark scripts share: servers and clusters on loopback, kv bench, and Markdown tables."""
+"""What the sections share: servers and clusters on loopback, kv bench, and Markdown tables."""
 import contextlib
 import csv
 import json
@@ -22,35 +22,11 @@ WAIT_SECONDS = 120
 SHARD_PORTS = 16
 IDLE_CORES = 0.25
 MB = 1_000_000
-PEER_VERSIONS = {"Valkey": "9.1", "Redis": "8.8"}
+SHORT_SCALE = 0.001
 
 
 class Failure(Exception):
     """A section cannot be measured."""
-
-
-# Options
-
-
-def add_logs_option(parser):
-    parser.add_argument("--logs", type=Path, metavar="DIR", help="keep the servers' logs in this directory")
-
-
-def add_peer_options(parser):
-    parser.add_argument("--valkey", default="valkey-server", metavar="PATH", help="valkey-server 9.1")
-    parser.add_argument("--redis", default="redis-server", metavar="PATH", help="redis-server 8.8")
-
-
-def find_peers(arguments):
-    """The peers' programs, by name and version."""
-    peers = {}
-    for name, wanted in PEER_VERSIONS.items():
-        program = shutil.which(getattr(arguments, name.lower()))
-        version = find(r"v=(\S+)", run(program, "--version"))[0] if program else "none"
-        if not version.startswith(wanted + "."):
-            raise Failure(f"{name} {wanted} is needed, but found {version}. Install it from conda-forge and give --{name.lower()} PATH")
-        peers[f"{name} {version}"] = os.path.abspath(program)
-    return peers
 
 
 # Processes
@@ -65,12 +41,16 @@ def timed(name):
         print(f"{name}: {time.monotonic() - began:.0f} s", file=sys.stderr)
 
 
+def with_java_options(kv, options):
+    return ["env", f"KV_JAVA_OPTS={os.environ.get('KV_JAVA_OPTS', '')} {options}", kv] if options else [kv]
+
+
 def kv_on_machine(mebibytes):
     """The command that runs kv as on a machine with so much memory. The page cache is not limited."""
-    return ["env", f"KV_JAVA_OPTS={os.environ.get('KV_JAVA_OPTS', '')} -XX:MaxRAM={mebibytes}m", KV]
+    return with_java_options(KV, f"-XX:MaxRAM={mebibytes}m")
 
 
-def run(*command, env=None):
+def run(*command, env=None, exit_codes=(0,)):
     """Returns the output of a command. If it is interrupted, its children are stopped too."""
     command = [str(argument) for argument in command]
     with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
@@ -80,7 +60,7 @@ def run(*command, env=None):
         except BaseException:
             os.killpg(process.pid, signal.SIGTERM)
             raise
-    if process.returncode:
+    if process.returncode not in exit_codes:
         raise Failure(f"{' '.join(command)} exited with code {process.returncode}:\n{output}{errors}")
     return output
 
@@ -190,13 +170,12 @@ class Server:
 class Section(contextlib.ExitStack):
     """The servers and files of one section, which are removed when it ends."""
 
-    def __init__(self, peers, is_short=False, rounds=None, scale=1, logs=None):
-        """`logs` is a directory in which to keep the servers' logs."""
+    def __init__(self, peers, is_short, logs):
+        """`peers` has their programs by name. `logs`, if given, is a directory in which to keep the servers' logs."""
         super().__init__()
         self.peers = peers
         self.is_short = is_short
-        self.rounds = rounds or self.size(3, 1)
-        self.scale = scale
+        self.rounds = self.size(3, 1)
         self.logs = logs
         self.directory = self.enter_context(tempfile.TemporaryDirectory(prefix="trivet-benchmark-"))
         if logs:
@@ -209,13 +188,13 @@ class Section(contextlib.ExitStack):
 
     def part(self):
         """A section with the same settings, for servers and files that are removed earlier."""
-        return Section(self.peers, self.is_short, self.rounds, self.scale, self.logs)
+        return Section(self.peers, self.is_short, self.logs)
 
     def size(self, full, short):
         return short if self.is_short else full
 
     def scaled(self, full, least):
-        return max(least, round(full * self.scale))
+        return max(least, round(full * self.size(1, SHORT_SCALE)))
 
     def settle(self, servers):
         wait_until_idle(servers, self.scaled(1_000, 100) / 1000)
@@ -230,8 +209,8 @@ class Section(contextlib.ExitStack):
         server.start()
         return server
 
-    def trivet(self, *options):
-        return self.server(KV, "server", "--metrics-port", 0, *options)
+    def trivet(self, *options, kv=KV):
+        return self.server(kv, "server", "--metrics-port", 0, *options)
 
     def peer(self, name, *options):
         return self.server(self.peers[name], "--save", "", "--appendonly", "yes", *options)
@@ -240,13 +219,13 @@ class Section(contextlib.ExitStack):
         """Trivet, then each peer."""
         return [self.trivet(), *map(self.peer, self.peers)]
 
-    def local(self, kind, *options):
+    def local(self, kind, *options, kv=KV):
         """Starts a group or a cluster, and returns its directory and base port."""
         directory = tempfile.mkdtemp(dir=self.directory)
         ports = [node + shard for node in (0, 100, 200) for shard in range(13)]
         port = free_ports(*ports, 3000, 3001, 3002, 3100, 3200)
-        self.callback(subprocess.run, [KV, kind, "stop", "--dir", directory], capture_output=True)
-        run(KV, kind, "start", "--dir", directory, "--base-port", port, *options)
+        self.callback(subprocess.run, [kv, kind, "stop", "--dir", directory], capture_output=True)
+        run(kv, kind, "start", "--dir", directory, "--base-port", port, *options)
         return directory, port
 
     def compare(self, a, b, *load):
@@ -260,9 +239,10 @@ class Section(contextlib.ExitStack):
 class Cluster:
     """Nodes n1, n2 and so on, with the same directives, which stop when the section ends."""
 
-    def __init__(self, section, *directives, kv=KV):
+    def __init__(self, section, *directives, kv=KV, java_options=""):
         self.section = section
         self.kv = kv
+        self.launcher = with_java_options(kv, java_options)
         self.directives = directives
         self.nodes = {}
 
@@ -276,7 +256,7 @@ class Cluster:
         """Starts empty nodes, and returns their names."""
         names = [f"n{len(self.nodes) + 1 + index}" for index in range(count)]
         for name in names:
-            command = [self.kv, "server", "--cluster-enabled", "yes", "--node-id", name, "--metrics-port", 0, *self.directives]
+            command = [*self.launcher, "server", "--cluster-enabled", "yes", "--node-id", name, "--metrics-port", 0, *self.directives]
             self.nodes[name] = node = Server(command, self.section.directory, self.free_port())
             self.section.callback(node.kill)
             node.launch()
@@ -302,6 +282,10 @@ class Cluster:
         wait_until("the standbys", lambda: run(self.kv, "cluster", "status", self.address(name)))
 
 
+def wait_for_standbys(directory, kv=KV):
+    wait_until("the standbys", lambda: run(kv, "cluster", "status", "--dir", directory))
+
+
 def bench(port, *options):
     """The rows of kv bench for all commands together."""
     output = run(KV, "bench", port, "--quiet", "--format", "csv", *options)
@@ -322,6 +306,11 @@ def spread(median, least, most):
 def ratio(pairs):
     ratios = [a / b for a, b in pairs]
     return spread(statistics.median(ratios), min(ratios), max(ratios))
+
+
+def comparison(form, ours, theirs):
+    """Three cells: the median of each side's rounds in this format, and their ratio."""
+    return [*(form.format(statistics.median(side)) for side in (ours, theirs)), ratio(zip(ours, theirs))]
 
 
 def rows_of(markdown):

@@ -1,4 +1,4 @@
-"""The sections of `cost` that build one large collection of each type."""
+"""The sections that build one large collection of each type."""
 import contextlib
 import os
 import sys
@@ -8,38 +8,33 @@ from pathlib import Path
 
 from client import Client
 from collection_data import NAME_BYTES, TYPES
-from goals import COLUMNS, Goal
 from harness import MB, Failure, Server, call, find, free_ports, info, kv_on_machine, resident_bytes, run, table, wait_until
 
 MACHINE_MIB = 1024
 STEP_SECONDS = 3_600
 
 
-def resident_memory(section, arguments):
+def resident_memory(section):
     count = section.scaled(5_000_000, 10_000)
-    rows = []
-    for name in arguments.types:
-        with section.part() as part:
-            servers = [part.trivet(), part.peer(part.valkey())]
-            (trivet, trivet_used), (valkey, valkey_used) = (bytes_per_element(part, server, name, count, server is servers[0]) for server in servers)
-        rows.append([name, f"{trivet:.0f} ({trivet_used:.0f})", f"{valkey:.0f} ({valkey_used:.0f})", f"{trivet / valkey:.2f}",
-                     *Goal(1.3, 0.8).cells(trivet / valkey)])
-    method = f"Growth of a new process in bytes per element, and of `used_memory` in parentheses, for {count:,} elements of {NAME_BYTES} bytes:"
-    return table(method, ["Type", "Trivet", section.valkey(), "Ratio", *COLUMNS], rows)
+    pairs = {name: (section.trivet(), section.peer(section.valkey())) for name in TYPES}
 
-
-def bytes_per_element(section, server, name, count, is_checkpointed):
-    def memory():
+    def memory(server):
         section.settle([server])
         return resident_bytes(server.process.pid), int(info(server.port, "used_memory"))
 
-    before = memory()
-    with Client(server.port) as client:
-        TYPES[name](name, NAME_BYTES).grow(client, count)
-        if is_checkpointed:
-            client("SAVE")
-    time.sleep(section.scaled(70 if is_checkpointed else 15, 0))  # both servers return free memory with a delay
-    return [(now - earlier) / count for now, earlier in zip(memory(), before)]
+    before = {server: memory(server) for pair in pairs.values() for server in pair}
+    for name, pair in pairs.items():
+        for server in pair:
+            with Client(server.port) as client:
+                TYPES[name](name, NAME_BYTES).grow(client, count)
+        call(pair[0].port, "save")
+    time.sleep(section.size(70, 0))  # both servers return free memory with a delay
+    rows = []
+    for name, pair in pairs.items():
+        trivet, valkey = ([(now - earlier) / count for now, earlier in zip(memory(server), before[server])] for server in pair)
+        rows.append([name, *("{:.0f} ({:.0f})".format(*grown) for grown in (trivet, valkey)), f"{trivet[0] / valkey[0]:.2f}"])
+    method = f"Growth of a new process in bytes per element, and of `used_memory` in parentheses, for {count:,} elements of {NAME_BYTES} bytes:"
+    return table(method, ["Type", "Trivet", section.valkey(), "Ratio"], rows)
 
 
 # Collections larger than memory
@@ -144,14 +139,14 @@ STEPS = [("Write", Trial.write), ("Read", Trial.read), ("Failover", Trial.fail_o
          ("Read after the restore", Trial.read)]
 
 
-def beyond_memory(section, arguments):
-    size = arguments.megabytes * MB if arguments.megabytes else section.scaled(5_000 * MB, MB)
-    count = max(200, size // arguments.element_bytes)
+def beyond_memory(section, types, megabytes, element_bytes):
+    size = megabytes * MB if megabytes else section.scaled(5_000 * MB, MB)
+    count = max(200, size // element_bytes)
     columns = []
-    for name in arguments.types:
+    for name in types:
         with section.part() as part:
             peak = PeakMemory(part)
-            trial = Trial(part, TYPES[name](name, arguments.element_bytes), count)
+            trial = Trial(part, TYPES[name](name, element_bytes), count)
             cells = []
             for step, action in STEPS:
                 began = time.monotonic()
@@ -165,5 +160,5 @@ def beyond_memory(section, arguments):
                     raise Failure(f"{name}, {step}: a process used {peak.bytes >> 20} MiB, more than its machine has")
         columns.append([*cells, f"{peak.bytes >> 20} MiB"])
     rows = zip([*(step for step, _ in STEPS), "Peak memory of a process"], *columns)
-    method = f"{count:,} elements of {arguments.element_bytes:,} bytes on machines with {MACHINE_MIB} MiB. Each read found every element."
-    return table(method, ["Step", *arguments.types], list(rows))
+    method = f"{count:,} elements of {element_bytes:,} bytes on machines with {MACHINE_MIB} MiB. Each read found every element."
+    return table(method, ["Step", *types], list(rows))

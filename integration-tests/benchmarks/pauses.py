@@ -1,4 +1,4 @@
-"""The sections of `elastic` that measure how long a move or a split delays writes."""
+"""The sections that measure how long a move or a split delays writes."""
 import binascii
 import functools
 import itertools
@@ -141,11 +141,11 @@ def milliseconds(pauses):
     return ", ".join(f"{pause:.0f}" for pause in pauses) + " ms"
 
 
-def move(shards, section, _):
-    """With three shards, each replacement moves a primary, a standby and a voter. With one, it moves the primary."""
+def move(section):
+    """Each replacement moves a primary, a standby and a voter."""
     keys = section.size(50_000, 1_000)
     cluster = Cluster(section)
-    cluster.create("--shards", shards)
+    cluster.create("--shards", 3)
     leaving = ["n1", "n2"][:section.size(2, 1)]
     staying = [name for name in cluster.nodes if name not in leaving]
     joining = cluster.start_nodes(len(leaving))
@@ -157,13 +157,13 @@ def move(shards, section, _):
     for old, new in zip(leaving, joining):
         wait_until_idle(cluster.nodes.values())
         pauses.append(writers.longest_ms(cluster.change, "replace-node", cluster.address("n3"), old, cluster.address(new)))
-    method = f"The slowest write through a node port, with {shards} shard(s) and {keys:,} keys of {VALUE_BYTES} bytes:"
+    method = f"The slowest write through a node port, with three shards and {keys:,} keys of {VALUE_BYTES} bytes:"
     return table(method, ["During", "Slowest write"], [
         ["No change", milliseconds([idle])],
         ["Each `kv cluster replace-node`", milliseconds(pauses)]])
 
 
-def split(section, _):
+def split(section):
     """Shard 2 has ten times the keys of shard 1. Each round splits a part of the one, then the same part of the other."""
     keys = section.size(50_000, 1_000)
     cluster = Cluster(section)

@@ -1,4 +1,4 @@
-"""The section of `cost` that measures the CPU per operation of each stage that has a single thread in a shard.
+"""The section that measures the CPU per operation of each stage that has a single thread in a shard.
 
 It reads each thread's CPU time, so a machine with few cores can tell what limits one with many.
 """
@@ -103,12 +103,12 @@ def of_stage(used, member, name):
     return [ns for (owner, thread, _), ns in used.items() if owner == member and thread.startswith(name)]
 
 
-def stages(section, arguments):
+def stages(section):
     group = Group(section)
     with Client(group.ports["primary"]) as client:
         client("FUNCTION", "LOAD", FUNCTION)
     rows = []
-    for name in arguments.stage_loads:
+    for name in LOADS:
         with timed(name):
             used = measure(section, group, LOADS[name])
         costs = {stage: max(of_stage(used, *threads), default=0) for stage, threads in STAGES.items()}

@@ -1,9 +1,9 @@
-"""The section of `tables` that compares a warm single node and a warm cluster with one Valkey. The README shows it."""
+"""The section that compares a warm single node and a warm cluster with one Valkey. The README shows it."""
 import re
 
 from command_cpu import Build
 from harness import Cluster, find, info, ratio, run, table, wait_until
-from small_requests import primary_ports
+from valkey_cluster import primary_ports
 
 KEY, VALUE = "key:{tag}__rand_int__", "v" * 64
 TRANSFER = "redis.call('decr', KEYS[1]) return redis.call('incr', KEYS[2])"
@@ -71,4 +71,4 @@ def topologies(section):
     columns += ratios(section, nodes, clients, valkey)
 
     method = f"Throughput against one {section.valkey()}, by `redis-benchmark` in {section.rounds} rounds:"
-    return {"topologies": table(method, COLUMNS, zip(LOADS, *columns))}
+    return table(method, COLUMNS, zip(LOADS, *columns))

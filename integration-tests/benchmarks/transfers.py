@@ -1,17 +1,12 @@
-"""The sections of `elastic` that measure the transfer of a copy to a new node."""
-import collections
+"""The sections that measure the transfer of a copy to a new node."""
 import contextlib
-import csv
-import itertools
 import os
-import statistics
 import subprocess
 import time
 from datetime import datetime
-from pathlib import Path
 
-from harness import (KV, MB, WAIT_SECONDS, Cluster, Failure, Server, bench, call, find, free_ports, info, ratio, run, table,
-                     wait_until, wait_until_idle)
+from harness import KV, MB, Cluster, Failure, Server, bench, call, comparison, find, free_ports, info, ratio, table, wait_until, wait_until_idle
+from paced_load import PacedLoad, period
 
 KEY_BYTES = 16
 VALUE_BYTES = 1_000
@@ -57,9 +52,9 @@ def wait_for_move(is_done, poll_seconds=POLL_SECONDS):
 class Shard:
     """A cluster of one shard with two copies, which move to new nodes."""
 
-    def __init__(self, section, *directives):
+    def __init__(self, section, *directives, kv=KV):
         self.log = section.enter_context(open(f"{section.directory}/moves.log", "a", buffering=1))
-        self.cluster = Cluster(section, *directives)
+        self.cluster = Cluster(section, *directives, kv=kv)
         self.cluster.create("--shards", 1)
         self.copies = ["n1", "n2"]
         self.voter = self.cluster.nodes["n3"]
@@ -146,12 +141,12 @@ class Valkey:
 # Time of an unthrottled move
 
 
-def move_time(section, arguments):
-    megabytes = arguments.megabytes or section.size(1_000, 20)
+def move_time(section):
+    megabytes = section.size(1_000, 20)
     shard = Shard(section, "--transfer-rate", 0)
-    valkey = Valkey(section, arguments.valkey)
-    keys = fill(shard.primary_port(), megabytes, arguments.value_bytes)
-    fill(valkey.owner.port, megabytes, arguments.value_bytes)
+    valkey = Valkey(section, section.peers[section.valkey()])
+    keys = fill(shard.primary_port(), megabytes, VALUE_BYTES)
+    fill(valkey.owner.port, megabytes, VALUE_BYTES)
 
     def seconds(action, *parameters):
         wait_until_idle([*shard.servers(), valkey.owner, valkey.target])
@@ -168,103 +163,37 @@ def move_time(section, arguments):
         valkey.stop_source()
         require_keys(shard.voter.port, keys)
         require_keys(valkey.owner.port, keys)
-    version = find(r"v=(\S+)", run(arguments.valkey, "--version"))[0]
-    method = f"Moving {megabytes:,} MB to a new node: {keys:,} keys with random values of {arguments.value_bytes:,} bytes."
+    method = f"Moving {megabytes:,} MB to a new node: {keys:,} keys with random values of {VALUE_BYTES:,} bytes."
     times = [", ".join(f"{each:.1f}" for each in column) + " s" for column in zip(*rounds)]
-    return table(method, ["Trivet", f"Valkey {version}", "Ratio"], [[*times, ratio(rounds)]])
+    return table(method, ["Trivet", section.valkey(), "Ratio"], [[*times, ratio(rounds)]])
 
 
 # Load during a throttled move
 
 
-class Load:
-    """kv bench at a fixed rate, until it is stopped."""
-
-    def __init__(self, section, port, rate, *options):
-        self.timeline = Path(section.directory, "timeline.log")
-        command = [KV, "bench", port, "--rate", rate, "--warmup", "0s", "--duration", "36000s", "--timeline", self.timeline,
-                   "--quiet", "--format", "csv", *options]
-        self.process = section.enter_context(subprocess.Popen(list(map(str, command)), stdout=subprocess.PIPE, text=True))
-        section.callback(self.process.kill)
-        wait_until("the load", lambda: self.timeline.exists() and self.timeline.stat().st_size)
-
-    def stop(self):
-        """Returns the operations per second that were answered. An error reply fails."""
-        self.process.terminate()
-        rows = list(csv.DictReader(self.process.communicate(timeout=WAIT_SECONDS)[0].splitlines()))
-        if not rows or int(rows[-1]["errors"]):
-            raise Failure(f"the load has met errors: {rows}")
-        return float(rows[-1]["ops_per_second"])
-
-    def seconds(self, measured):
-        """The latency histogram of each second whose middle lies in a period, which is a pair of time.time()."""
-        began, ended = measured
-        histograms = collections.defaultdict(collections.Counter)
-        for row in csv.DictReader(self.timeline.read_text().splitlines()):
-            if began <= int(row["end_ms"]) / 1000 - 0.5 < ended:
-                histograms[row["end_ms"]][int(row["latency_us"])] += int(row["operations"])
-        if not histograms:
-            raise Failure("the load has not run during a measurement")
-        return histograms.values()
-
-    def p99_us(self, measured):
-        return p99(sum(self.seconds(measured), collections.Counter()))
-
-    def median_p99_us(self, measured):
-        return statistics.median(map(p99, self.seconds(measured)))
+def move_latency(section, released):
+    megabytes, rate = section.size((500, 10_000), (20, 500))
+    new, old = (p99s_ms(section, kv, megabytes, rate) for kv in (KV, released.path))
+    names = ["The whole move", "The median second of the move", "The period before the move"]
+    rows = [[name, *comparison("{:.1f} ms", ours, theirs)] for name, ours, theirs in zip(names, zip(*new), zip(*old))]
+    method = f"90% GET and 10% SET at {rate:,} operations per second, in {section.rounds} moves of {megabytes:,} MB:"
+    return table(method, ["p99 latency of", "This build", released.name, "Ratio"], rows)
 
 
-def p99(histogram):
-    latencies = sorted(histogram)
-    totals = itertools.accumulate(map(histogram.get, latencies))
-    return next(latency for latency, total in zip(latencies, totals) if total >= 0.99 * histogram.total())
-
-
-def period(action, *parameters):
-    began = time.time()
-    action(*parameters)
-    return began, time.time()
-
-
-def move_latency(section, arguments):
-    """The standby moves, so the clients' node sends the copy, and stays primary."""
-    megabytes = arguments.megabytes or section.size(1_000, 20)
-    seconds = arguments.seconds or section.size(10, 2)
-    shard = Shard(section)
-    port = shard.primary_port()
-    fill(port, megabytes, VALUE_BYTES)
-    wait_until_idle(shard.servers())
-    full = float(bench(port, "--populate", "--warmup", f"{2000 * seconds:.0f}ms", "--duration", f"{1000 * seconds:.0f}ms")[-1]["ops_per_second"])
-    load = Load(section, port, round(full / 4))
-    rounds = []
-    for _ in range(section.rounds):
-        shard.add_target()
-        time.sleep(seconds)  # for the JIT compilers
-        rounds.append((period(time.sleep, seconds), period(shard.move, shard.copy("slave"), 0.5)))
-    time.sleep(1)
-    load.stop()
-    rows = []
-    for name, measure in (("Whole period", load.p99_us), ("Median second", load.median_p99_us)):
-        p99s = [(measure(moving), measure(idle)) for idle, moving in rounds]
-        rows.append([name, *(", ".join(f"{us / 1000:.1f}" for us in column) + " ms" for column in zip(*p99s)), ratio(p99s)])
-    method = (f"p99 latency of 90% GET and 10% SET at {full / 4:,.0f} operations per second, a quarter of full load,"
-              f" while {megabytes:,} MB move at the default `transfer-rate`:")
-    return table(method, ["p99 of", "During the move", "Before the move", "Ratio"], rows)
-
-
-def move_catch_up(section, arguments):
-    """Writes are twice as fast as the transfer, and the primary keeps no WAL that it need not keep."""
-    megabytes = arguments.megabytes or section.size(300, 20)
-    rate = round(megabytes * MB / (arguments.seconds or section.size(60, 4)))
-    shard = Shard(section, "--transfer-rate", rate, "--wal-keep-size", 0)
-    primary = shard.cluster.nodes[shard.copy("master")]
-    fill(primary.port, megabytes, VALUE_BYTES)
-    shard.add_target()
-    load = Load(section, primary.port, 2 * rate // VALUE_BYTES, "--command", "set", "-d", VALUE_BYTES, "-r", 10_000, "-P", 16)
-    resyncs = int(info(primary.port, "sync_full"))
-    began, ended = period(shard.move, shard.copy("slave"), 0.5)
-    written = load.stop() * VALUE_BYTES
-    resyncs = int(info(primary.port, "sync_full")) - resyncs
-    run(KV, "verify", f"127.0.0.1:{primary.port}", "--timeout", WAIT_SECONDS)
-    method = f"Moving {megabytes:,} MB at a `transfer-rate` of {rate / MB:.1f} MB/s. `kv verify` found the copies equal afterwards."
-    return table(method, ["Writes", "Time", "Full resyncs"], [[f"{written / MB:.1f} MB/s", f"{ended - began:.0f} s", str(resyncs)]])
+def p99s_ms(section, kv, megabytes, rate):
+    """Three for each round. The standby moves, so the clients' node sends the copy, and stays primary."""
+    seconds = section.size(5, 1)
+    with section.part() as part:
+        shard = Shard(part, kv=kv)
+        port = shard.primary_port()
+        fill(port, megabytes, VALUE_BYTES)
+        keys = ["-r", section.size(100_000, 1_000)]
+        bench(port, *keys, "--populate", "--warmup", "0s", "--duration", section.size("25s", "100ms"))
+        load = PacedLoad(part, port, rate, *keys)
+        rounds = []
+        for _ in range(section.rounds):
+            shard.add_target()
+            time.sleep(seconds)  # for the JIT compilers
+            rounds.append((period(time.sleep, seconds), period(shard.move, shard.copy("slave"), 0.5)))
+        load.stop()
+        return [[us / 1000 for us in (load.p99_us(moving), load.median_p99_us(moving), load.p99_us(before))] for before, moving in rounds]

@@ -1,24 +1,22 @@
-#!/usr/bin/env python3
-"""Times RENAME, COPY and the set algebra of large values across shards, on three nodes that size themselves for 1 GB.
+"""The section that times RENAME, COPY and the set algebra of large values across shards, on three nodes that size themselves for 1 GB.
 
-Meanwhile another client writes small keys to every shard. Prints a Markdown table, row by row.
+Meanwhile another client writes small keys to every shard.
 """
-import argparse
 import concurrent.futures
 import contextlib
 import itertools
 import os
 import random
-import signal
 import sys
 import time
 from pathlib import Path
 
 from client import Client
-from harness import MB, Cluster, Failure, Section, add_logs_option, cpu_seconds, find
+from harness import MB, Cluster, Failure, cpu_seconds, find, table
 
 WRITE_PAUSE_SECONDS = 0.01
 PARTS = 10
+MACHINE_MIB = 1024
 
 
 def fill(client, command, key, count, member_bytes, before_member=tuple):
@@ -104,42 +102,24 @@ def peak_mib(node):
     return int(find(r"VmHWM:\s*(\d+)", Path(f"/proc/{node.process.pid}/status").read_text())[0]) >> 10
 
 
-def run_sizes(section, arguments):
-    cluster = Cluster(section)
+def large_values(section, types, megabytes, element_bytes):
+    cluster = Cluster(section, java_options=f"-XX:MaxRAM={MACHINE_MIB}m -XX:-UseDynamicNumberOfCompilerThreads")
     cluster.create()
     client, writer = (section.enter_context(Client(cluster.nodes[name].port)) for name in ("n1", "n2"))
     pids = [node.process.pid for node in cluster.nodes.values()]
-    print("| Command | MB | Seconds | CPU seconds | Other writes: p99, ms | Longest, ms | Peak RSS so far, MiB |\n" + "|---" * 7 + "|")
-    for megabytes, workload in itertools.product(arguments.megabytes, arguments.types):
-        count = megabytes * MB // arguments.member_bytes // PARTS * PARTS
-        for name, command, expected, used in WORKLOADS[workload](client, count, arguments.member_bytes):
+    rows = []
+    for size, workload in itertools.product([megabytes] if megabytes else section.size([50, 500], [1]), types):
+        count = size * MB // element_bytes // PARTS * PARTS
+        for name, command, expected, used in WORKLOADS[workload](client, count, element_bytes):
             cpu_before = sum(map(work_seconds, pids))
             seconds, writes = measure(client, writer, command, expected)
             cpu = sum(map(work_seconds, pids)) - cpu_before
             peak = max(map(peak_mib, cluster.nodes.values()))
-            print(f"| {name} | {megabytes} | {seconds:.2f} | {cpu:.1f} | {1000 * writes[len(writes) * 99 // 100]:.0f} "
-                  f"| {1000 * writes[-1]:.0f} | {peak} |", flush=True)
+            rows.append([name, str(size), f"{seconds:.2f}", f"{cpu:.1f}", f"{1000 * writes[len(writes) * 99 // 100]:.0f}",
+                         f"{1000 * writes[-1]:.0f}", str(peak)])
+            print(*rows[-1], sep=" | ", file=sys.stderr)
             client.send_all(("DEL", key) for key in used)
-    if peak > arguments.machine_mib:
+    if peak > MACHINE_MIB:
         raise Failure(f"a node has used {peak} MiB")
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("megabytes", type=int, nargs="*", default=[50, 150, 500], help="of the members of one value")
-    parser.add_argument("--member-bytes", type=int, default=1000, help="at least 8")
-    parser.add_argument("--types", nargs="+", choices=WORKLOADS, default=list(WORKLOADS))
-    parser.add_argument("--machine-mib", type=int, default=1024, help="the memory of each node")
-    add_logs_option(parser)
-    arguments = parser.parse_args()
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    os.environ["KV_JAVA_OPTS"] = f"{os.environ.get('KV_JAVA_OPTS', '')} -XX:MaxRAM={arguments.machine_mib}m -XX:-UseDynamicNumberOfCompilerThreads"
-    try:
-        with Section({}, logs=arguments.logs) as section:
-            run_sizes(section, arguments)
-    except Failure as failure:
-        sys.exit(str(failure))
-
-
-if __name__ == "__main__":
-    main()
+    header = ["Command", "MB", "Seconds", "CPU seconds", "Other writes: p99, ms", "Longest, ms", "Peak RSS so far, MiB"]
+    return table(f"Values with so many MB of members, each of {element_bytes:,} random bytes:", header, rows)

@@ -1,7 +1,7 @@
-"""The section of `cost` that measures `forward-ordering strict` against the default, on one cluster."""
+"""The sections that measure what forwarding by a node port costs, and its strict ordering."""
 import statistics
 
-from harness import Cluster, call, find, ratio, run, table
+from harness import Cluster, call, find, ratio, run, table, wait_for_standbys
 
 KEYS = 100_000
 LEAST_REQUESTS = 5_000
@@ -11,14 +11,14 @@ MODES = ("strict", "shard")
 SHAPES = [("All shards", "", 1), ("One forwarded shard", "{c}", 16), ("All shards", "", 4), ("All shards", "", 16)]
 
 
-def strict(section, arguments):
+def strict(section):
     cluster = Cluster(section)
     cluster.create("--shards", 3)
     return compare(section, cluster.nodes["n1"].port)
 
 
 def compare(section, port):
-    seconds = section.scaled(3_000, 100) / 1000
+    seconds = section.scaled(1_000, 100) / 1000
     requests = {}
 
     def throughput(mode, command, prefix, pipeline):
@@ -36,3 +36,15 @@ def compare(section, port):
     rows = [[keys, f"{command}, pipeline {pipeline}", *(f"{statistics.median(each):,.0f}/s" for each in zip(*pairs)), ratio(pairs)]
             for (keys, command, _, pipeline), pairs in zip(loads, zip(*rounds[-section.rounds:]))]
     return table("Throughput of 50 clients on one node port of three shards:", ["Keys", "Load", *(f"`{mode}`" for mode in MODES), "Ratio"], rows)
+
+
+def forwarding(section):
+    """The tag b is in shard 1, whose primary is on the first node, and c is in shard 2, on the second."""
+    directory, port = section.local("cluster")
+    wait_for_standbys(directory)
+    rows = []
+    for name, tag, shard_port in [("Forwarded", "c", port + 102), ("Local", "b", port + 1)][:section.size(None, 1)]:
+        ratios = section.compare(port, shard_port, "-P", 16, "-r", section.size(100_000, 1_000), "--populate",
+                                 "--populate-command", f"SET {{{tag}}}:{{key}} {{value}}", "--command", f"GET {{{tag}}}:{{key}}")
+        rows.append([name, ratios["throughput"]])
+    return table("GET with pipeline 16 through the node port, relative to the shard port:", ["Keys", "Throughput"], rows)
