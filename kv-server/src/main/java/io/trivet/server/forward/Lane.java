@@ -1,6 +1,8 @@
 package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
+import io.trivet.raft.NodeId;
+import io.trivet.raft.map.MapNode;
 import io.trivet.server.receipt.Outcome;
 import io.trivet.server.receipt.Outcomes;
 import io.trivet.server.reply.ErrorText;
@@ -86,6 +88,10 @@ final class Lane {
   private boolean wasReady;
   private int lostConnections;
   private @Nullable LaneConnection connection;
+  private @Nullable NodeId lastNode;
+
+  /// Opened at most once in each outage of the target.
+  private @Nullable EarlyConnection early;
 
   /// @param protocol of the replies, 2 or 3
   Lane(LaneLoop loop, Target target, int protocol) {
@@ -242,8 +248,14 @@ final class Lane {
     isObsolete = false; // the known placement rules may have gone back and forth
     Target.Place place = target.find(known);
     if (place != null) {
-      connection = LaneConnection.open(loop, this, place);
+      connection = LaneConnection.open(loop, this, place, early);
+      early = null;
+      lastNode = place.node().id();
     } else {
+      MapNode successor = isShared && early == null ? target.successor(known, lastNode) : null;
+      if (successor != null) {
+        early = EarlyConnection.open(loop, successor);
+      }
       isSeeking = true;
       long leftMs = Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNs(known)));
       loop.cluster().await(known, leftMs, loop.executor(), this::seek);

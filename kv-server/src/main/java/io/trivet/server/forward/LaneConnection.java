@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOption;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapNode;
 import io.trivet.raft.peer.PeerLink;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.script.Script;
@@ -20,8 +21,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +71,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   private long id; // as in its Welcome
   private boolean isReady;
   private boolean isMultiplexed;
+  private boolean hasSentMagic;
   private boolean needsWelcome;
   private boolean isOver;
   private boolean isWatched;
@@ -85,21 +89,25 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   /// Until when the member is heard out once another one serves.
   private long lastWordNs;
 
-  private LaneConnection(LaneLoop loop, Lane lane, Target.Place place) {
+  private LaneConnection(LaneLoop loop, Lane lane, Target.Place place, @Nullable PeerLink early) {
     this.address = place.node().peer();
     this.loop = loop;
     this.lane = lane;
     this.node = place.node().id();
     this.openedNs = loop.nowNs();
     this.epoch = lane.target().epoch(loop.cluster().facts());
-    this.link =
-        new PeerLink(
-            loop.transport().dialer(),
-            loop.executor(),
-            InetSocketAddress.createUnresolved(address.host(), address.port()),
-            CONNECT_MS,
-            this::prepare,
-            () -> {});
+    this.link = early == null ? link(loop, place.node(), this::prepare) : early;
+  }
+
+  /// A link to a node that is not connected yet.
+  static PeerLink link(LaneLoop loop, MapNode node, Consumer<Channel> handlers) {
+    return new PeerLink(
+        loop.transport().dialer(),
+        loop.executor(),
+        InetSocketAddress.createUnresolved(node.peer().host(), node.peer().port()),
+        CONNECT_MS,
+        handlers,
+        () -> {});
   }
 
   private void prepare(Channel made) {
@@ -108,8 +116,16 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   }
 
   /// Connects to a member; the lane is told how that ends.
-  static LaneConnection open(LaneLoop loop, Lane lane, Target.Place place) {
-    LaneConnection made = new LaneConnection(loop, lane, place);
+  ///
+  /// @param early is used if it leads to that member
+  static LaneConnection open(
+      LaneLoop loop, Lane lane, Target.Place place, @Nullable EarlyConnection early) {
+    PeerLink taken = early == null ? null : early.takeFor(place.node());
+    LaneConnection made = new LaneConnection(loop, lane, place, taken);
+    if (taken != null) {
+      made.hasSentMagic = true;
+      made.prepare(Objects.requireNonNull(taken.channel()));
+    }
     var _ =
         made.link
             .connect()
@@ -141,7 +157,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
             isMultiplexed,
             lane.lostRequests());
     needsWelcome = greeting.expectsWelcome() && !greeting.lost().equals(LostRequests.NONE);
-    var _ = made.writeAndFlush(greeting.encode());
+    var _ = made.writeAndFlush(greeting.encode().skipBytes(hasSentMagic ? Integer.BYTES : 0));
     watchLater();
   }
 

@@ -10,7 +10,9 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.session.ShardError;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
+import io.trivet.server.view.ShardMember;
 import io.trivet.storage.key.PlacementRules;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// To whom a lane leads.
@@ -24,6 +26,13 @@ sealed interface Target {
 
   /// What is answered while there is nobody, and nothing was executed.
   String absence(ClusterFacts facts);
+
+  /// The node that will probably serve it next; null if none is known.
+  ///
+  /// @param last the node that has served it; null if unknown
+  default @Nullable MapNode successor(ClusterFacts facts, @Nullable NodeId last) {
+    return null;
+  }
 
   /// The epoch of a shard's primary; 0 for any other target.
   default int epoch(ClusterFacts facts) {
@@ -57,6 +66,18 @@ sealed interface Target {
     /// A shard with the slots that it has now.
     Primary(ShardFacts shard) {
       this(shard.number(), shard.range(), shard.rules().id());
+    }
+
+    @Override
+    public @Nullable MapNode successor(ClusterFacts facts, @Nullable NodeId last) {
+      ShardFacts found = facts.shard(shard);
+      return found == null
+          ? null
+          : Stream.concat(Stream.of(found.primary()), found.standbys().stream())
+              .map(ShardMember::node)
+              .filter(node -> !node.id().equals(last) && facts.isHeard(node.id()))
+              .findFirst()
+              .orElse(null);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
 import io.trivet.raft.peer.PeerPort;
+import io.trivet.raft.peer.PeerProtocol;
 import io.trivet.raft.peer.PeerTls;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.cluster.ClusterTable;
@@ -74,6 +75,7 @@ final class LiveMembers implements AutoCloseable {
   private final List<Runnable> closings = new ArrayList<>();
   private final Map<String, Member> members = new HashMap<>();
   private final Queue<Taken> taken = new ConcurrentLinkedQueue<>();
+  private final Queue<Taken> accepted = new ConcurrentLinkedQueue<>();
   private final Map<Integer, Integer> homes = new HashMap<>();
   private final ScarceBuffers buffers = new ScarceBuffers();
   private final AtomicLong skippedNs = new AtomicLong();
@@ -112,7 +114,7 @@ final class LiveMembers implements AutoCloseable {
           PeerPort.open(
               transport,
               new InetSocketAddress(InetAddress.getLoopbackAddress(), peer),
-              List.of(forwards.protocol()));
+              List.of(recorded(i, forwards.protocol())));
       closings.add(peers::close);
       ports.add(forwards);
       transports.add(transport);
@@ -139,6 +141,20 @@ final class LiveMembers implements AutoCloseable {
     hear(3, 1, 3);
     listen();
     relayFrom(1, 1);
+  }
+
+  private PeerProtocol recorded(int node, PeerProtocol protocol) {
+    return PeerProtocol.bounded(
+        Greeting.MAGIC,
+        channel -> {
+          protocol.acceptor().accept(channel);
+          accepted.add(new Taken(node, channel));
+        });
+  }
+
+  /// The forwarding connections that have reached a node, also those that have not greeted.
+  List<Channel> accepted(int node) {
+    return accepted.stream().filter(each -> each.node() == node).map(Taken::channel).toList();
   }
 
   /// All nodes learn that the cluster has reached the newest peer version.
