@@ -2,6 +2,7 @@ package io.trivet.server.cluster.host;
 
 import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.ShardState;
 import io.trivet.raft.agent.RosterStatus;
 import io.trivet.server.cluster.host.MemberRunner.RunningMember;
 import io.trivet.server.config.GroupSettings;
@@ -45,6 +46,17 @@ final class HostedShard {
 
   MemberDiff.State state() {
     return new MemberDiff.State(stored, spec, committed, isCurrent);
+  }
+
+  /// Whether only a new map, configuration or role can give the host work for it.
+  boolean isSettled() {
+    ShardState state = committed.shard();
+    return step == null
+        && failures == 0
+        && clone == null
+        && group() != null
+        && !needsConfirmation()
+        && (state == null || state.split() == null);
   }
 
   /// Whether its data is open or about to be. A clone counts, so that the node is divided before

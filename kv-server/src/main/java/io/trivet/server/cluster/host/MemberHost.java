@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /// Starts, converts, stops and deletes the members of a cluster node while it runs, by carrying out
 /// the steps of [MemberDiff] and [CloneRule]. It looks after each new map, configuration and
-/// finished step.
+/// finished step, and each second only while something is unfinished.
 ///
 /// Invariants: a shard has one step in flight, and a slow or failing one delays no other shard. The
 /// node is divided anew before a member or copy opens. A copy is closed before its files go.
@@ -68,6 +68,7 @@ public final class MemberHost {
   private volatile @Nullable ClusterMap followed;
   private volatile boolean isDraining;
   private volatile boolean isClosed;
+  private boolean isTickScheduled;
 
   /// Work on the members' directories.
   @FunctionalInterface
@@ -188,9 +189,21 @@ public final class MemberHost {
   }
 
   private synchronized void tick() {
+    isTickScheduled = false;
     if (!isClosed) {
       look();
       shards.values().forEach(this::confirm);
+    }
+  }
+
+  /// Retries, clones and the return of a primary depend on time, not only on events.
+  private void tickUnlessSettled(ClusterMap map) {
+    boolean isSettled =
+        map.isSettled()
+            && returns.isSettled()
+            && shards.values().stream().allMatch(HostedShard::isSettled);
+    if (!isSettled && !isTickScheduled) {
+      isTickScheduled = true;
       thread.after(Cadence.untilNextNs(thread.nowNs(), TICK_NS), this::tick);
     }
   }
@@ -219,6 +232,7 @@ public final class MemberHost {
     steps.forEach(this::take);
     splits.look(map);
     returns.look(map, shards.values(), ClusterOptions.failsOver(config), thread.nowNs());
+    tickUnlessSettled(map);
   }
 
   /// The freed ports of this node that no member has or is to get.

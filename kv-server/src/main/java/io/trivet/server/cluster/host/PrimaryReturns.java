@@ -45,6 +45,7 @@ final class PrimaryReturns {
   private final ClusterTable table;
   private final Map<Integer, History> histories = new HashMap<>();
   private volatile List<Integer> wanted = List.of();
+  private boolean isSettled;
 
   /// What this process has seen of one shard.
   private static final class History {
@@ -67,6 +68,11 @@ final class PrimaryReturns {
     return wanted;
   }
 
+  /// Whether the last look found all primaries on their preferred nodes, and no recent return.
+  boolean isSettled() {
+    return isSettled;
+  }
+
   /// Notes the roles of the members, and starts at most one planned failover.
   ///
   /// @param takesPrimaries whether this node may ask for any
@@ -74,15 +80,21 @@ final class PrimaryReturns {
     List<Integer> asked = new ArrayList<>();
     Map<Candidate, GroupAccess> led = new LinkedHashMap<>();
     boolean isHandingOver = false;
+    isSettled = true;
     for (HostedShard hosted : shards) {
       MapShard shard = map.shard(hosted.number);
       GroupAccess group = hosted.group();
       GroupFacts facts = group == null ? null : group.facts();
       if (shard == null || group == null || facts == null) {
+        isSettled = false;
         continue;
       }
       History history = histories.computeIfAbsent(hosted.number, _ -> new History());
       note(history, shard, group, facts, nowNs);
+      isSettled &=
+          history.attempts == 0
+              && shard.wantedPrimary().equals(facts.primary())
+              && (history.servedEpoch > 0) == table.self().equals(facts.primary());
       isHandingOver |= facts.failover() != GroupFacts.Failover.NONE;
       ShardIntent intent = hosted.spec == null ? null : hosted.spec.intent();
       RosterStatus status = hosted.rosterStatus();

@@ -49,7 +49,7 @@ final class LeaderLoop {
   private static final long REPORTS_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /// Between two steps otherwise, and between two polls of all nodes.
-  private static final int TICKS_PER_ROUND = 4;
+  private static final long ROUND_NS = 4 * TICK_NS;
 
   /// Longer than a first report is awaited.
   private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(7);
@@ -92,7 +92,12 @@ final class LeaderLoop {
   private MapLeader.Step step = new MapLeader.Step(null, List.of(), 0);
   private String lastRefusal = "";
   private @Nullable ClusterMap committed;
-  private long ticks;
+  private long roundAtNs;
+
+  /// Identifies the pending tick; an earlier one does nothing.
+  private long timer;
+
+  private boolean isIdle;
   private boolean isProposing;
   private boolean isOver;
 
@@ -112,6 +117,7 @@ final class LeaderLoop {
     this.thread = thread;
     this.clock = clock;
     this.observer = new Observer(absences, thread.nowNs());
+    this.roundAtNs = thread.nowNs();
   }
 
   /// Whether this node still leads the quorum with which the loop began; once false, it stays so.
@@ -128,9 +134,13 @@ final class LeaderLoop {
       return;
     }
     long nowNs = thread.nowNs();
-    thread.after(Cadence.untilNextNs(nowNs, TICK_NS), this::tick);
     ClusterMap map = map();
-    boolean isRound = ticks++ % TICKS_PER_ROUND == 0;
+    boolean isRound = nowNs - roundAtNs >= -TICK_NS / 2;
+    if (isRound) {
+      roundAtNs = nowNs + Cadence.untilNextNs(nowNs, ROUND_NS);
+    }
+    isIdle = map.isSettled() && waiting.isEmpty() && isReady(map);
+    tickAfter(isIdle ? roundAtNs - nowNs : Cadence.untilNextNs(nowNs, TICK_NS));
     poll(map, isRound, nowNs);
     giveUp(each -> nowNs - each.deadlineNs() > 0);
     serveWaiting();
@@ -138,6 +148,25 @@ final class LeaderLoop {
       thread.after(REPORTS_NS, this::advance);
     } else if (isRound) {
       advance();
+    }
+  }
+
+  private void tickAfter(long delayNs) {
+    long own = ++timer;
+    thread.after(
+        delayNs,
+        () -> {
+          if (own == timer) {
+            tick();
+          }
+        });
+  }
+
+  /// A request or a proposal must not wait for the next round.
+  private void wake() {
+    if (isIdle) {
+      isIdle = false;
+      tickAfter(Cadence.untilNextNs(thread.nowNs(), TICK_NS));
     }
   }
 
@@ -210,6 +239,7 @@ final class LeaderLoop {
 
   private void propose(ClusterMap map, ClusterMap next, Consumer<MapOutcome> decided) {
     isProposing = true;
+    wake();
     quorum.propose(
         next,
         outcome ->
@@ -244,6 +274,7 @@ final class LeaderLoop {
       request.answered().accept(BUSY);
     } else {
       waiting.add(request);
+      wake();
     }
   }
 

@@ -54,6 +54,16 @@ final class PrimaryReturnsTest {
   }
 
   @Test
+  void needsNoTimerOnlyWhileThePreferredNodeServes() {
+    wanted(ACTIVE, N1, 1, false);
+    assertThat(returns.isSettled()).isTrue();
+    wanted(ACTIVE, N2, 2, false);
+    assertThat(returns.isSettled()).isFalse();
+    wanted(ACTIVE, N1, 3, true);
+    assertThat(returns.isSettled()).isTrue();
+  }
+
+  @Test
   void asksForNothingThatAnOlderNodeCouldNotRead() {
     assertThat(wanted(FIRST, N2, 2, false)).isEmpty();
   }
