@@ -19,12 +19,15 @@ import org.slf4j.LoggerFactory;
 final class CallbackThread implements Executor, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(CallbackThread.class);
+  private static final int IDLE_SECONDS = 20;
 
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("raft-callback", true));
 
   CallbackThread() {
     thread.setRemoveOnCancelPolicy(true);
+    thread.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+    thread.allowCoreThreadTimeOut(true);
   }
 
   @Override

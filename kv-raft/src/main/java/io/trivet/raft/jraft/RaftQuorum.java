@@ -374,15 +374,19 @@ final class RaftQuorum<S, O> implements AutoCloseable {
       case FAIL -> onFailure.accept(new IllegalStateException("the Raft leader is stuck"));
       case NOTHING -> {}
     }
-    List<PeerAddress> others = member.committed().members().without(self()).voters();
-    if (machine.isLeader() && reach.isOver(others, isNeeded.test(machine.state()))) {
+    MembershipHistory.Entry committed = member.committed();
+    if (machine.isLeader()
+        && reach.isOver(
+            committed.members().without(self()).voters(), isNeeded.test(machine.state()))) {
       LOG.warn(
           "transferring Raft leadership because the other members cannot reach this peer"
               + " port. Check the firewall and the configured port self={}",
           self().peerId());
       whenUnlocked(member::handOver);
     }
-    reconcile();
+    if (!reconciler.isSettledAt(committed.index()) || member.lacksElectionTimer()) {
+      reconcile();
+    }
     var _ = callbacks.after(watchEveryMs, this::watchLeader);
   }
 

@@ -59,6 +59,10 @@ final class Reconciler implements AutoCloseable {
   private volatile boolean isClosed;
   private volatile boolean isChanging;
   private volatile long enlistedVersion;
+
+  /// Of the committed membership with which the last round had nothing left to do; else -1.
+  private volatile long settledIndex = -1;
+
   private Future<?> nextRound = CompletableFuture.completedFuture(null);
   private @Nullable TargetMembers target;
   private long targetIndex;
@@ -93,6 +97,12 @@ final class Reconciler implements AutoCloseable {
   /// The roster, the leader or the membership may have changed.
   void wake() {
     thread.execute(this::round);
+  }
+
+  /// Whether a round would do nothing under this membership, unless the roster or the leader
+  /// changes.
+  boolean isSettledAt(long membershipIndex) {
+    return settledIndex == membershipIndex;
   }
 
   /// A member asks for admission, perhaps under a new generation: polls them all for a while.
@@ -178,11 +188,13 @@ final class Reconciler implements AutoCloseable {
   private void round() {
     nextRound.cancel(false);
     report = null;
+    settledIndex = -1;
     if (isClosed || lifecycle.running() == null) {
       return;
     }
     lifecycle.restartIfPromoted();
     Running<?, ?> running = running();
+    MembershipHistory.Entry committed = running.member().committed();
     // In this order: a leader has applied all that earlier leaders committed.
     boolean isLeader = running.machine().isLeader();
     TargetMembers wanted = running.machine().target();
@@ -193,6 +205,9 @@ final class Reconciler implements AutoCloseable {
     if (wanted == null || !isLeader) {
       target = null;
       connectForTransfer(running);
+      boolean isDone =
+          running.machine().followed() != null && committed.members().all().size() <= Roster.VOTES;
+      settledIndex = isDone ? committed.index() : -1;
       return;
     }
     if (!wanted.equals(target)) {
@@ -201,6 +216,7 @@ final class Reconciler implements AutoCloseable {
       progressNs = System.nanoTime();
     }
     boolean isDone = lead(running, wanted);
+    settledIndex = isDone ? committed.index() : -1;
     long nowNs = System.nanoTime();
     if (!isDone || nowNs - demandNs < ACTIVE_NS) {
       int delayMs = !isDone && nowNs - progressNs < ACTIVE_NS ? ROUND_MS : SLOW_ROUND_MS;
