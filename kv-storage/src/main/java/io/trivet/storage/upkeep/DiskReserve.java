@@ -13,7 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Threads: [#look] by the housekeeping, the rest by any.
 public final class DiskReserve {
 
-  private static final long LOOK_NS = 250 * Clock.NS_PER_MS;
+  /// Less than the time between two idle turns, which may come a little early.
+  private static final long LOOK_NS = 240 * Clock.NS_PER_MS;
 
   private final Disk disk;
   private final Clock clock;

@@ -127,6 +127,11 @@ public final class HousekeepingThread implements Runnable {
       long hurriedMs = Math.min(tickMs, HURRIED_TICK_MS);
       return Math.clamp(housekeeping.restMs(), hurriedMs, REST_TICK_MS);
     }
-    return housekeeping.isAtRest() ? Math.max(tickMs, REST_TICK_MS) : tickMs;
+    if (!housekeeping.isAtRest() || tickMs >= REST_TICK_MS) {
+      return tickMs;
+    }
+    // The timers of an idle node fire together, so that the processor wakes less often.
+    return REST_TICK_MS
+        - Math.floorMod(TimeUnit.NANOSECONDS.toMillis(housekeeping.nowNs()), REST_TICK_MS);
   }
 }
