@@ -18,7 +18,23 @@ public final class ReplyHints {
   ///
   /// @param user so that no script sees another user's data, even tentatively
   /// @param key the index of the first argument in `KEYS`, or -1
-  public record Site(String sha, String user, String command, int key, int arguments) {}
+  public record Site(String sha, String user, String command, int key, int arguments) {
+    /// Written out, because the generated methods are slow until they are fully compiled.
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Site that
+          && key == that.key
+          && arguments == that.arguments
+          && sha.equals(that.sha)
+          && user.equals(that.user)
+          && command.equals(that.command);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * (31 * (sha.hashCode() + user.hashCode() + command.hashCode()) + key) + arguments;
+    }
+  }
 
   /// [Reply#NONE] marks an excluded site.
   private final Map<Site, Reply> replies = new ConcurrentHashMap<>();

@@ -26,6 +26,10 @@ public final class ScriptCache {
   private final Interpreters interpreters;
   private final long mostBytes;
   private final Map<String, Script> bySha = new ConcurrentHashMap<>();
+
+  /// The same scripts, so that EVAL computes no SHA-1.
+  private final Map<Bytes, Script> byText = new ConcurrentHashMap<>();
+
   private final LinkedHashSet<String> evaluated = new LinkedHashSet<>(); // Threads: under this lock
   private final LinkedHashSet<String> loaded = new LinkedHashSet<>(); // the same
   private long bytes; // the same
@@ -52,9 +56,8 @@ public final class ScriptCache {
   ///
   /// @throws CommandError if it does not compile
   public Script evaluated(Bytes text) {
-    String sha = Interpreter.sha1Hex(text);
-    Script known = bySha.get(sha);
-    return known == null ? keep(compile(sha, text), false) : known;
+    Script known = byText.get(text);
+    return known == null ? keep(compile(Interpreter.sha1Hex(text), text), false) : known;
   }
 
   /// The same for SCRIPT LOAD, whose client may never send the text again.
@@ -82,10 +85,13 @@ public final class ScriptCache {
     if (!bySha.containsKey(sha)) {
       while (bytes + bytes(script) > mostBytes && !bySha.isEmpty()) {
         String oldest = (evaluated.isEmpty() ? loaded : evaluated).removeFirst();
-        bytes -= bytes(Objects.requireNonNull(bySha.remove(oldest)));
+        Script removed = Objects.requireNonNull(bySha.remove(oldest));
+        byText.remove(removed.text());
+        bytes -= bytes(removed);
         evicted++;
       }
       bySha.put(sha, script);
+      byText.put(script.text(), script);
       bytes += bytes(script);
     }
     evaluated.remove(sha);
@@ -96,6 +102,7 @@ public final class ScriptCache {
   /// Forgets all.
   public void flush() {
     synchronized (this) {
+      byText.clear();
       bySha.clear();
       evaluated.clear();
       loaded.clear();

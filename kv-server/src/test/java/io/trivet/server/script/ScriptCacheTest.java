@@ -23,4 +23,19 @@ final class ScriptCacheTest {
       assertThat(cache.find(Bytes.utf8(flood.getLast().name()))).isSameAs(flood.getLast());
     }
   }
+
+  @Test
+  void anEvalAfterAnEvictionOrAFlushMakesItsShaKnownAgain() {
+    try (Interpreters interpreters = new Interpreters(() -> 16 << 20)) {
+      ScriptCache cache = new ScriptCache(interpreters, 2_000);
+      Bytes text = Bytes.utf8("return 'first'");
+      Bytes sha = Bytes.utf8(cache.evaluated(text).name());
+
+      IntStream.range(0, 20).forEach(i -> cache.evaluated(Bytes.utf8("return " + i)));
+      assertThat(cache.evaluated(text)).isSameAs(cache.find(sha));
+
+      cache.flush();
+      assertThat(cache.evaluated(text)).isSameAs(cache.find(sha));
+    }
+  }
 }
