@@ -1,5 +1,6 @@
 package io.trivet.server.route;
 
+import io.trivet.raft.SlotRange;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.LocalMember;
@@ -51,8 +52,9 @@ record HomeSelection(ClusterFacts facts, Origin origin) {
     long bestScore = 0;
     for (ShardFacts shard : facts.shards()) {
       long keys = 0;
-      for (int slot : slots) {
-        keys += shard.range().contains(slot) ? 1 : 0;
+      SlotRange range = shard.range();
+      for (int i = 0; i < slots.size(); i++) {
+        keys += range.contains(slots.get(i)) ? 1 : 0;
       }
       long bonus = localCoordinator(shard) == null ? 0 : runsScript ? 1 : Integer.MAX_VALUE;
       long score = keys == 0 && !slots.isEmpty() ? 0 : 2 * keys + bonus;

@@ -129,14 +129,19 @@ public final class Slot {
     return firstWord << (Byte.SIZE * (Long.BYTES - headBytes(length)));
   }
 
-  /// Slicing by eight: no look-up waits for the one before it.
+  /// Slicing by eight: no look-up waits for the one before it. Unrolled, because only the
+  /// optimizing compiler would do that.
   private static int nextEight(int crc, long word) {
     long bytes = word ^ Character.reverseBytes((char) crc);
-    int sum = 0;
-    for (int i = 0; i < Long.BYTES; i++) {
-      sum ^= CRC[256 * (7 - i) + ((int) (bytes >>> (8 * i)) & 0xFF)];
-    }
-    return sum;
+    char[] table = CRC;
+    return table[256 * 7 + ((int) bytes & 0xFF)]
+        ^ table[256 * 6 + ((int) (bytes >>> 8) & 0xFF)]
+        ^ table[256 * 5 + ((int) (bytes >>> 16) & 0xFF)]
+        ^ table[256 * 4 + ((int) (bytes >>> 24) & 0xFF)]
+        ^ table[256 * 3 + ((int) (bytes >>> 32) & 0xFF)]
+        ^ table[256 * 2 + ((int) (bytes >>> 40) & 0xFF)]
+        ^ table[256 + ((int) (bytes >>> 48) & 0xFF)]
+        ^ table[(int) (bytes >>> 56)];
   }
 
   private static boolean hasBrace(long word) {

@@ -1,6 +1,7 @@
 package io.trivet.server.crossshard.protocol;
 
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// Identifies one attempt at a transaction. A retry is a new attempt.
 ///
@@ -20,6 +21,20 @@ public record AttemptId(int home, long high, long low) {
   /// The only epoch of its home in which it can have been decided (T6).
   int epoch() {
     return (int) (high >>> Integer.SIZE);
+  }
+
+  /// Written out, because the generated methods are slow until they are fully compiled.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof AttemptId that
+        && home == that.home
+        && high == that.high
+        && low == that.low;
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(high ^ low);
   }
 
   @Override

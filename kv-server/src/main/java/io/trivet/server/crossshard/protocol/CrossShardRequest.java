@@ -2,6 +2,7 @@ package io.trivet.server.crossshard.protocol;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// A command, EXEC or script that may use several shards, as its home sees it.
 ///
@@ -47,9 +48,14 @@ public interface CrossShardRequest {
   /// That frame ends at `sequence`. The request has taken effect if and only if it commits (T6).
   default void decided(long sequence) {}
 
-  /// For the statistics: the claims of each client's request that ends with this one.
-  default List<Collection<Claim>> claimsByRequest(Collection<Claim> all) {
-    return List.of(all);
+  /// For the statistics: how many clients' requests end with this one.
+  default int requestCount() {
+    return 1;
+  }
+
+  /// For the statistics: the claims of one of those requests.
+  default Collection<Claim> claimsOf(int request, Supplier<Collection<Claim>> all) {
+    return all.get();
   }
 
   /// The last call, made exactly once.

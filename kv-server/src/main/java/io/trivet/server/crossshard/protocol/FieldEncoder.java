@@ -72,7 +72,9 @@ public final class FieldEncoder {
 
   public <T> FieldEncoder list(List<T> elements, BiConsumer<FieldEncoder, T> element) {
     out.writeInt(elements.size());
-    elements.forEach(each -> element.accept(this, each));
+    for (T each : elements) {
+      element.accept(this, each);
+    }
     return this;
   }
 

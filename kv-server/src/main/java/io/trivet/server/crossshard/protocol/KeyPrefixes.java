@@ -12,8 +12,8 @@ import java.util.Map;
 /// The most frequent common prefixes of the keys of recent transactions. A placement rule for such
 /// a prefix would keep those transactions within one shard (ADR 0097).
 ///
-/// It counts by the Misra-Gries algorithm: a count is never too high, and too low by at most 1/33
-/// of all requests.
+/// It counts by the Misra-Gries algorithm, which loses at most 1/33 of all requests. Those that
+/// share a transaction are sampled.
 ///
 /// Threads: any.
 public final class KeyPrefixes {
@@ -40,12 +40,12 @@ public final class KeyPrefixes {
   @GuardedBy("this")
   private long period;
 
-  /// Counts a request, unless its keys share no prefix that ends with a colon.
+  /// Counts requests like this one, unless its keys share no prefix that ends with a colon.
   ///
   /// @param keys at least one
-  void add(List<Bytes> keys, long nowMs) {
+  void add(List<Bytes> keys, int requests, long nowMs) {
     String prefix = commonPrefix(keys);
-    if (!prefix.isEmpty()) {
+    for (int i = 0; i < requests && !prefix.isEmpty(); i++) {
       count(prefix, nowMs);
     }
   }

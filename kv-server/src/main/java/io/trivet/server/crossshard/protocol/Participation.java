@@ -16,7 +16,6 @@ import io.trivet.server.crossshard.protocol.TransactionRecord.Prepare;
 import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.value.Bytes;
 import java.time.Instant;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -61,7 +60,7 @@ final class Participation {
   private final AttemptId id;
   private final LocalBranch branch;
   private final long openedNs;
-  private final Set<Claim> claims = new LinkedHashSet<>();
+  private final ClaimSet claims = new ClaimSet();
   private long claimBytes;
   private State state = State.HOLDING;
   private long stateSinceNs;
@@ -102,7 +101,7 @@ final class Participation {
   /// Continues from a record of an earlier epoch.
   void resume(Prepare record, long position) {
     enter(State.PREPARED);
-    claims.addAll(record.claims());
+    claims.addLater(record.claims());
     preparedAtMs = record.preparedAtMs();
     heardNs = context.nowNs();
     grantedNs = heardNs;
@@ -141,7 +140,7 @@ final class Participation {
 
   PreparedTransaction describe() {
     long ageMs = Math.max(0, context.environment.wallMs().getAsLong() - preparedAtMs);
-    return new PreparedTransaction(id, context.shard(), ageMs, isOverdue(), List.copyOf(claims));
+    return new PreparedTransaction(id, context.shard(), ageMs, isOverdue(), List.copyOf(claims()));
   }
 
   /// Starts on a request; it must be [holding][#isHolding].
@@ -150,8 +149,11 @@ final class Participation {
     heard();
     enter(State.RESERVING);
     List<Claim> asked = request.step().claims();
+    if (request.isFirst()) {
+      claims.addLater(asked); // a step has no duplicates
+    }
     for (Claim claim : asked) {
-      claimBytes += claims.add(claim) ? FieldEncoder.claimBytes(claim) : 0;
+      claimBytes += request.isFirst() || claims().add(claim) ? FieldEncoder.claimBytes(claim) : 0;
     }
     if (asked.isEmpty()) {
       granted(request);
@@ -171,7 +173,7 @@ final class Participation {
 
   private void reportDelay() {
     Participation holder =
-        mayReportDelay && grantedNs == null ? participant.longHolders.blocking(claims) : null;
+        mayReportDelay && grantedNs == null ? participant.longHolders.blocking(claims()) : null;
     if (holder != null && context.environment.branches().hasPeerVersion4()) {
       mayReportDelay = false;
       connection.reply(new Delayed(id, NANOSECONDS.toMillis(context.nowNs() - holder.openedNs)));
@@ -186,7 +188,7 @@ final class Participation {
 
   /// All that it has asked for; read-only.
   Set<Claim> claims() {
-    return claims;
+    return claims.all();
   }
 
   private void granted(Execute request) {
@@ -243,7 +245,7 @@ final class Participation {
     }
     enter(State.APPENDING);
     preparedAtMs = Math.max(0, context.environment.wallMs().getAsLong());
-    Prepare record = new Prepare(id, preparedAtMs, List.copyOf(claims), branch.draft());
+    Prepare record = new Prepare(id, preparedAtMs, List.copyOf(claims()), branch.draft());
     context.append(
         new TransactionFrame(null, record, List.of(), List.of(LogPosition.startOf(id.home()))),
         position -> appended(position, result));
@@ -344,7 +346,7 @@ final class Participation {
 
   private List<String> writtenSlots() {
     PlacementRules rules = context.environment.branches().rules();
-    return claims.stream()
+    return claims().stream()
         .filter(Claim::isExclusive)
         .map(claim -> claim instanceof Claim.Key key ? "" + rules.slotOf(key.key()) : "all")
         .distinct()

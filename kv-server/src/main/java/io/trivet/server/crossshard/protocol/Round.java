@@ -24,9 +24,21 @@ import java.util.function.IntPredicate;
 final class Round {
 
   private static final class Part {
-    final Set<Claim> claims = new LinkedHashSet<>();
+    List<Claim> ofStep = List.of();
+    final List<Claim> claims = new ArrayList<>();
     final List<Watch> watches = new ArrayList<>();
     Bytes commands = Bytes.EMPTY;
+
+    /// Without duplicates, which a step does not have.
+    List<Claim> allClaims() {
+      if (claims.isEmpty()) {
+        return ofStep;
+      }
+      Set<Claim> all = LinkedHashSet.newLinkedHashSet(ofStep.size() + claims.size());
+      all.addAll(ofStep);
+      all.addAll(claims);
+      return List.copyOf(all);
+    }
   }
 
   private final AttemptId id;
@@ -38,7 +50,7 @@ final class Round {
     this.ranges = ranges;
     steps.forEach((shard, step) -> {
       Part part = part(shard);
-      part.claims.addAll(step.claims());
+      part.ofStep = step.claims();
       part.commands = step.commands();
     });
   }
@@ -77,8 +89,7 @@ final class Round {
       for (int shard : shards) {
         Part part = part(shard);
         Step step =
-            new Step(
-                List.copyOf(part.claims), mayWait && !isLastGrant ? Bytes.EMPTY : part.commands);
+            new Step(part.allClaims(), mayWait && !isLastGrant ? Bytes.EMPTY : part.commands);
         Ending ending = isLast && shard != id.home() ? ending(mayWait, isLastGrant) : Ending.HOLD;
         boolean isFirst = !isOpen.test(shard);
         wave.put(
@@ -111,7 +122,7 @@ final class Round {
         .forEach((shard, part) -> {
           boolean votes = isLast && shard != id.home();
           if (votes || !part.commands.isEmpty() || !part.watches.isEmpty()) {
-            Step step = new Step(List.copyOf(part.claims), part.commands);
+            Step step = new Step(part.allClaims(), part.commands);
             Ending ending = votes ? Ending.PREPARE_OR_CONFIRM : Ending.HOLD;
             wave.put(
                 shard,

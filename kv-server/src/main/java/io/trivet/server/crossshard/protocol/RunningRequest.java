@@ -6,9 +6,7 @@ import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A request across its attempts: decides whether and how to retry.
@@ -44,10 +42,13 @@ final class RunningRequest {
   /// A claim in the set of this class, and in the first round of a retry.
   private static final int CLAIM_BYTES = 160;
 
+  /// The key prefixes of so many requests of a batch stand for all.
+  private static final int PREFIX_SAMPLES = 4;
+
   private final ShardContext context;
   private final Coordinator coordinator;
   private final CrossShardRequest request;
-  private final Set<Claim> claims;
+  private final ClaimSet claims = new ClaimSet();
   private final long startedNs;
   private @Nullable HomeAttempt attempt;
   private boolean isRetrying;
@@ -67,18 +68,22 @@ final class RunningRequest {
     this.coordinator = coordinator;
     this.request = request;
     this.startedNs = context.nowNs();
-    this.claims = new LinkedHashSet<>(request.claims());
+    claims.addLater(request.claims());
   }
 
   /// The declared claims, and those that its steps have made so far.
   Collection<Claim> claims() {
-    return claims;
+    return claims.all();
   }
 
   /// @param areCharged whether they come from the request's arguments, which account for them
   void learn(List<Claim> used, boolean areCharged) {
+    if (areCharged) {
+      claims.addLater(used);
+      return;
+    }
     for (Claim claim : used) {
-      if (claims.add(claim) && !areCharged) {
+      if (claims.all().add(claim)) {
         learnedBytes += CLAIM_BYTES + FieldEncoder.claimBytes(claim);
       }
     }
@@ -188,11 +193,11 @@ final class RunningRequest {
   private void retryAtOnce(boolean isOnNewKey, boolean hasWaited) {
     boolean fallsBack = (isOnNewKey || hasWaited) && ++restarts > MOST_RESTARTS;
     if (fallsBack) {
-      claims.clear();
+      claims.all().clear();
       learnedBytes = 0;
-      claims.add(new Claim.Shard(true));
+      claims.all().add(new Claim.Shard(true));
     } else if (hasWaited && !isOnNewKey) {
-      claims.addAll(claims.stream().map(RunningRequest::exclusive).toList());
+      claims.addLater(claims.all().stream().map(RunningRequest::exclusive).toList());
     }
     context.environment.monitor().countConflict(fallsBack);
     startAttempt();
@@ -242,14 +247,17 @@ final class RunningRequest {
   }
 
   void completed(ShardRanges ranges) {
-    List<Collection<Claim>> requests = request.claimsByRequest(claims);
-    requests.forEach(each -> countPrefix(each, ranges));
+    int requests = request.requestCount();
+    int stride = Math.ceilDiv(requests, PREFIX_SAMPLES);
+    for (int i = 0; i < requests; i += stride) {
+      countPrefix(request.claimsOf(i, this::claims), Math.min(stride, requests - i), ranges);
+    }
     removeAttempt();
-    end(new Outcome.Completed(), requests.size());
+    end(new Outcome.Completed());
   }
 
   /// Scripts pass empty keys for those that they do not use.
-  private void countPrefix(Collection<Claim> used, ShardRanges ranges) {
+  private void countPrefix(Collection<Claim> used, int requests, ShardRanges ranges) {
     List<Bytes> keys = new ArrayList<>();
     for (Claim claim : used) {
       if (claim instanceof Claim.Key named && !named.key().isEmpty()) {
@@ -258,7 +266,11 @@ final class RunningRequest {
     }
     int first = keys.isEmpty() ? 0 : ranges.shardOf(keys.getFirst());
     if (keys.stream().anyMatch(key -> ranges.shardOf(key) != first)) {
-      context.environment.monitor().prefixes().add(keys, context.environment.wallMs().getAsLong());
+      context
+          .environment
+          .monitor()
+          .prefixes()
+          .add(keys, requests, context.environment.wallMs().getAsLong());
     }
   }
 
@@ -298,13 +310,10 @@ final class RunningRequest {
   }
 
   private void end(Outcome outcome) {
-    end(outcome, request.claimsByRequest(claims).size());
-  }
 
-  private void end(Outcome outcome, int requests) {
     hasEnded = true;
     coordinator.remove(this);
-    context.environment.monitor().countEnd(outcome, requests);
+    context.environment.monitor().countEnd(outcome, request.requestCount());
     request.ended(outcome);
   }
 }

@@ -85,7 +85,7 @@ public final class ShardTransactions {
   public void submit(CrossShardRequest request) {
     if (context.isClosed()) {
       Outcome outcome = new Outcome.NotPrimary();
-      context.environment.monitor().countEnd(outcome, request.claimsByRequest(List.of()).size());
+      context.environment.monitor().countEnd(outcome, request.requestCount());
       request.ended(outcome);
     } else {
       handle(() -> coordinator.submit(request));

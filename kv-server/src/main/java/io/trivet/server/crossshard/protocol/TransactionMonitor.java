@@ -45,6 +45,7 @@ public final class TransactionMonitor {
   private final Map<Result, Long> results = new ConcurrentHashMap<>();
   private final AtomicLong conflicts = new AtomicLong();
   private final AtomicLong fallbacks = new AtomicLong();
+  private final AtomicLong batched = new AtomicLong();
   private final KeyPrefixes prefixes = new KeyPrefixes();
   private final Map<ShardTransactions, TransactionStats> reports = new ConcurrentHashMap<>();
 
@@ -63,6 +64,11 @@ public final class TransactionMonitor {
     return fallbacks.get();
   }
 
+  /// The completed requests that shared a transaction with those of other clients.
+  public long batched() {
+    return batched.get();
+  }
+
   /// Of the completed requests whose keys were in several shards.
   public KeyPrefixes prefixes() {
     return prefixes;
@@ -75,6 +81,9 @@ public final class TransactionMonitor {
 
   void countEnd(Outcome outcome, long requests) {
     results.merge(Result.of(outcome), requests, Long::sum);
+    if (requests > 1 && outcome instanceof Outcome.Completed) {
+      batched.addAndGet(requests);
+    }
   }
 
   void countConflict(boolean fallsBack) {

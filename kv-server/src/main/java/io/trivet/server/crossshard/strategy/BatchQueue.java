@@ -8,6 +8,7 @@ import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +21,9 @@ final class BatchQueue {
   /// So many clients wait for each other only if they write the same keys.
   static final int MAX_IN_FLIGHT = 3;
 
-  /// A batch waits while over so many times its requests are in flight, because much of a
+  /// A batch waits while the requests in flight outnumber its own by more, because much of a
   /// transaction's cost does not depend on its size (ADR 0140).
-  static final int MAX_SIZE_RATIO = 4;
+  static final int MAX_SIZE_GAP = 3;
 
   /// Keeps every step on its event loop.
   private static final int MAX_BATCH_BYTES = 128 << 10;
@@ -109,6 +110,21 @@ final class BatchQueue {
     boolean isPop() {
       return access == Access.POP;
     }
+
+    /// Written out, because the generated methods are slow until they are fully compiled.
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Kind that
+          && access == that.access
+          && database == that.database
+          && Objects.equals(caller, that.caller)
+          && pop.equals(that.pop);
+    }
+
+    @Override
+    public int hashCode() {
+      return isPop() ? pop.hashCode() : access.ordinal();
+    }
   }
 
   BatchQueue(Kind kind) {
@@ -170,7 +186,7 @@ final class BatchQueue {
     for (Batch batch : inFlight) {
       requests += batch.members.size();
     }
-    return ready.isEmpty() || MAX_SIZE_RATIO * ready.size() < requests ? null : take(ready);
+    return ready.isEmpty() || ready.size() + MAX_SIZE_GAP < requests ? null : take(ready);
   }
 
   /// Takes the oldest of these requests, and those behind it that fit in its transaction.

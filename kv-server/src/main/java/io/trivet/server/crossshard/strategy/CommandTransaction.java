@@ -46,8 +46,9 @@ final class CommandTransaction implements BatchMember {
   private final List<Call> calls = new ArrayList<>();
   private final Escalation escalation = new Escalation();
   private final boolean isExec;
-  private final boolean hasScript;
   private final @Nullable SharedScript sharedScript;
+  private boolean hasScript;
+  private boolean needsOneRound = true;
   private Reply reply = Reply.NONE;
 
   CommandTransaction(
@@ -72,7 +73,7 @@ final class CommandTransaction implements BatchMember {
           case ReceivedRequest.Single single ->
               List.of(new ReceivedRequest.Queued(single.spec(), single.request()));
         });
-    this.hasScript = commands.stream().anyMatch(Command::isScript);
+
     this.sharedScript = hasScript && !isExec ? scripts.shared(calls.getFirst()) : null;
   }
 
@@ -83,6 +84,8 @@ final class CommandTransaction implements BatchMember {
         Call call = queued.spec().parse(queued.request(), database);
         commands.add(new Command(call, Reply.NONE));
         calls.add(call);
+        hasScript |= commands.getLast().isScript();
+        needsOneRound &= call.spec().needsOneRound();
         if (queued.spec().selectsDatabase()) {
           database = UsedKey.namedDatabase(call, home.databases());
         }
@@ -98,7 +101,7 @@ final class CommandTransaction implements BatchMember {
         && watches().isEmpty()
         && !calls.isEmpty()
         && calls.size() == commands.size()
-        && (sharedScript != null || calls.stream().allMatch(call -> call.spec().needsOneRound()));
+        && (sharedScript != null || needsOneRound);
   }
 
   @Override

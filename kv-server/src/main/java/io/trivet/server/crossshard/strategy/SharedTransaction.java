@@ -15,6 +15,7 @@ import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One transaction that executes the requests of several clients, in their order (ADR 0132).
@@ -221,14 +222,17 @@ final class SharedTransaction implements CrossShardRequest {
   }
 
   @Override
-  public List<Collection<Claim>> claimsByRequest(Collection<Claim> all) {
-    List<Collection<Claim>> byRequest = new ArrayList<>(executed.size());
-    for (BatchMember member : executed) {
-      List<Claim> claims = new ArrayList<>();
-      member.calls().forEach(call -> claims.addAll(Planner.claims(call, home)));
-      byRequest.add(claims);
+  public int requestCount() {
+    return executed.size();
+  }
+
+  @Override
+  public Collection<Claim> claimsOf(int request, Supplier<Collection<Claim>> all) {
+    List<Claim> claims = new ArrayList<>();
+    for (Call call : executed.get(request).calls()) {
+      claims.addAll(Planner.claims(call, home));
     }
-    return byRequest;
+    return claims;
   }
 
   @Override

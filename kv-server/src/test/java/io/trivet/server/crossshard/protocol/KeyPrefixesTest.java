@@ -57,6 +57,6 @@ final class KeyPrefixesTest {
   }
 
   private void add(long nowMs, String... keys) {
-    prefixes.add(Stream.of(keys).map(Bytes::utf8).toList(), nowMs);
+    prefixes.add(Stream.of(keys).map(Bytes::utf8).toList(), 1, nowMs);
   }
 }

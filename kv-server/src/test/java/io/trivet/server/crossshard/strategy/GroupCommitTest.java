@@ -54,6 +54,18 @@ final class GroupCommitTest {
         .isEqualTo(BatchQueue.MAX_IN_FLIGHT + 3);
     assertThat(monitor.prefixes().top(cluster.clock.wallMs()))
         .containsExactly(new KeyPrefixes.Count("job:", 2), new KeyPrefixes.Count("old:", 1));
+    assertThat(monitor.batched()).isEqualTo(3);
+  }
+
+  @Test
+  void theSampledPrefixesOfALargeBatchCountForAllItsRequests() {
+    for (int i = 0; i < 23; i++) {
+      start("MGET job:{a}%d job:{b}".formatted(i));
+    }
+    cluster.settle();
+
+    assertThat(cluster.shard(1).monitor.prefixes().top(cluster.clock.wallMs()))
+        .containsExactly(new KeyPrefixes.Count("job:", 23));
   }
 
   @Test
@@ -116,7 +128,7 @@ final class GroupCommitTest {
   @Test
   void aSingleRequestWaitsOnlyBrieflyBesideALargeBatch() {
     cluster.shard(2).isDurable = false;
-    for (int i = 0; i <= BatchQueue.MAX_SIZE_RATIO; i++) {
+    for (int i = 0; i <= BatchQueue.MAX_SIZE_GAP + 1; i++) {
       start("MSET {b}%d x {c}%<d x".formatted(i));
     }
     endTurn();
