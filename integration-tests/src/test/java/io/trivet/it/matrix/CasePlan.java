@@ -87,12 +87,28 @@ record CasePlan(
             .fill(calls, names, command.waitsForKey());
     List<String> release =
         scenario.context() == Context.BLOCKED ? block(command, names, fill, calls) : List.of();
+    if (popsTwice(scenario, command, calls.getFirst())) {
+      calls.add(calls.getFirst());
+    }
     // With this write, a transaction on one key crosses shards too. It needs no disk space.
     if (!command.isKeyless()) {
       fill.addFirst(List.of("RPUSH", names.named("queue"), "1", "2", "3"));
       calls.add(Call.of("lpop", names.named("queue")));
     }
     return new CasePlan(type, names, fill, calls, release);
+  }
+
+  /// A connection's second pop from several keys is coordinated where the first has written (ADR
+  /// 0139). Every key must have elements, and the data could not tell which of two calls in doubt
+  /// was applied.
+  private static boolean popsTwice(Scenario scenario, DataCommand command, Call call) {
+    return command.waitsForKey()
+        && command.name().contains("pop")
+        && call.sources().size() > 1
+        && scenario.context() != Context.BLOCKED
+        && scenario.data() != Data.MOSTLY_EXPIRED
+        && !scenario.data().isHeavy()
+        && !scenario.event().stopsNode();
   }
 
   /// Makes the first call wait, and returns the request that releases it.

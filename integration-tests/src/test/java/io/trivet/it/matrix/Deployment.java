@@ -284,6 +284,15 @@ final class Deployment implements AutoCloseable {
         .sum();
   }
 
+  /// How many requests have shared a commit with those of other clients.
+  long batchedRequests() {
+    return nodes.stream()
+        .flatMap(node -> cluster.served(node, "INFO", "cluster").text().lines())
+        .filter(line -> line.startsWith("cluster_transaction_batched_requests:"))
+        .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(':') + 1)))
+        .sum();
+  }
+
   long peakMemoryBytes() {
     return memory.peakBytes();
   }

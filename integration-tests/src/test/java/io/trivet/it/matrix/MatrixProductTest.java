@@ -1,5 +1,7 @@
 package io.trivet.it.matrix;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.trivet.it.matrix.Scenario.Client;
 import io.trivet.it.matrix.Scenario.Data;
 import io.trivet.it.matrix.Scenario.Event;
@@ -69,6 +71,10 @@ final class MatrixProductTest {
         }
       }
       runner.finish();
+      if (placement == Placement.ACROSS_SHARDS
+          && ONLY.matcher("PLAIN,ACROSS_SHARDS,SMALL").find()) {
+        assertThat(deployment.batchedRequests()).as("requests that shared a commit").isPositive();
+      }
     }
   }
 
