@@ -103,9 +103,9 @@ def compare(section, builds, tags):
         requests[load] = max(LEAST_REQUESTS, round(count * seconds / (time.monotonic() - began)))
         return [ns / count for ns in used]
 
-    for _ in range(section.size(10, 1)):  # warms up the JVMs, which may use all cores for it
-        for _, load in loads:
-            turn(load)
+    for _ in range(section.size(3, 1)):  # the JVMs may use all cores to warm up
+        for build in builds:
+            build.warm_up(lambda: [turn(load) for _, load in loads], section.size(8, 1))
     for build in builds:
         build.pin(cores[-1])
     rounds = [[turn(load) for _, load in loads] for _ in range(section.size(ROUNDS, 1))]

@@ -143,9 +143,10 @@ class Server:
         self.wait_for("exists", "a")
 
     def launch(self):
+        """All servers share a session, as those of `kv cluster start` do, because Linux may schedule each session as a group."""
         with self.log.open("a") as output:
             self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stdout=output, stderr=output,
-                                            start_new_session=True)
+                                            process_group=0)
 
     def wait_for(self, *command):
         """Returns when the server answers the command without an error."""
