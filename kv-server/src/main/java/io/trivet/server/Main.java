@@ -6,6 +6,7 @@ import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.ConfigSource;
 import io.trivet.server.config.ProcessOptions;
 import io.trivet.server.node.Server;
+import io.trivet.server.process.CompilerPriority;
 import io.trivet.server.process.DescriptorLimit;
 import io.trivet.server.process.FatalError;
 import io.trivet.server.process.GcWatchdog;
@@ -46,6 +47,7 @@ public final class Main {
     DescriptorLimit.requireEnough(); // before the log is opened, which would fail without a word
     FatalError.catchUncaught();
     SystemCalls.ignoreHangUp();
+    CompilerPriority.lower();
     BufferShortage.keepBelow(Machine.directBytes());
     ConfigSource source = ConfigSource.of(arguments, System.in);
     AtomicReference<@Nullable Server> running = new AtomicReference<>();

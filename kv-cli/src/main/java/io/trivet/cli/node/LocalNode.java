@@ -6,13 +6,10 @@ import io.trivet.server.ConfiguredLogin;
 import io.trivet.storage.platform.KernelFiles;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -26,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// file, because numbers come again; one that an operator started with that file is the node's too.
 public final class LocalNode {
   private static final Path PROC = KernelFiles.SYSTEM.processes();
-  private static final String MAIN_CLASS = "io.trivet.cli.Main";
+  static final String MAIN_CLASS = "io.trivet.cli.Main";
   private static final int LAST_LINES = 5;
 
   private final String id;
@@ -97,15 +94,7 @@ public final class LocalNode {
     if (process() != null) {
       return false;
     }
-    Files.createDirectories(folder);
-    Redirect log = Redirect.appendTo(log().toFile());
-    Process process =
-        new ProcessBuilder(command())
-            .redirectInput(Path.of("/dev/null").toFile())
-            .redirectOutput(log)
-            .redirectError(log)
-            .start();
-    Files.writeString(folder.resolve("kv.pid"), process.pid() + "\n");
+    launch(List.of(this));
     return true;
   }
 
@@ -165,23 +154,14 @@ public final class LocalNode {
     return text.toString();
   }
 
-  /// The command that runs this very program, as a server, in a session of its own, so that Ctrl-C
-  /// does not reach it.
-  private List<String> command() {
-    List<String> command = new ArrayList<>();
-    Path setsid = Path.of("/usr/bin/setsid");
-    if (Files.isExecutable(setsid)) {
-      command.add(setsid.toString());
+  /// Starts nodes that do not run, and that have the same JVM options.
+  static void launch(List<LocalNode> nodes) throws IOException {
+    NodeLaunch launch = new NodeLaunch();
+    for (LocalNode node : nodes) {
+      Files.createDirectories(node.folder);
+      launch.add(node.configFile, node.log(), node.folder.resolve("kv.pid"));
     }
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    command.addAll(jvmOptions);
-    command.add("-cp");
-    command.add(System.getProperty("java.class.path"));
-    command.add(MAIN_CLASS);
-    command.add("server");
-    command.add(configFile.toString());
-    return command;
+    launch.start(nodes.getFirst().jvmOptions);
   }
 
   private Optional<ProcessHandle> noted() throws IOException {

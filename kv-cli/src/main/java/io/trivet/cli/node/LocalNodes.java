@@ -110,16 +110,15 @@ public record LocalNodes(List<LocalNode> all) {
   /// @return those that were started
   /// @throws IOException before any is started, if their folder was moved or copied
   public List<LocalNode> start() throws IOException {
+    List<LocalNode> started = new ArrayList<>();
     for (LocalNode node : all) {
       if (node.process() == null) {
         node.requireOwnData();
-      }
-    }
-    List<LocalNode> started = new ArrayList<>();
-    for (LocalNode node : all) {
-      if (node.start()) {
         started.add(node);
       }
+    }
+    if (!started.isEmpty()) {
+      LocalNode.launch(started);
     }
     return started;
   }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// Reads Linux's `/proc` and `/sys`. Where a file is missing, as on other systems and in some
@@ -42,6 +43,17 @@ public record KernelFiles(Path root) {
     String stat = text("proc/self/stat");
     String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
     return fields.length > SYSTEM_TICKS ? number(fields[SYSTEM_TICKS]) * MS_PER_TICK : 0;
+  }
+
+  /// The ids of this process's threads whose names start with this, of at most 15 characters.
+  public List<Integer> threadsNamed(String prefix) {
+    String[] ids = root.resolve("proc/self/task").toFile().list();
+    return ids == null
+        ? List.of()
+        : Stream.of(ids)
+            .filter(id -> text("proc/self/task/" + id + "/comm").startsWith(prefix))
+            .map(Integer::valueOf)
+            .toList();
   }
 
   /// The size of a transparent huge page.

@@ -20,6 +20,10 @@ import java.nio.charset.StandardCharsets;
 /// Threads: any.
 public final class SystemCalls {
 
+  /// For [#niceThread].
+  public static final int CALLING_THREAD = 0;
+
+  private static final int PRIO_PROCESS = 0;
   private static final int SIGHUP = 1;
   private static final long SIG_IGN = 1;
 
@@ -46,16 +50,24 @@ public final class SystemCalls {
     }
   }
 
-  /// Lowers the priority of the calling thread for good. Only Linux has a niceness for each thread;
-  /// elsewhere the call would slow the whole process, so it does nothing.
-  public static void niceThread(int increment) {
+  /// Lowers the priority of a thread of this process for good. Only Linux has a niceness for each
+  /// thread; elsewhere the call would slow the whole process, so it does nothing.
+  ///
+  /// @param thread the kernel's id, or [#CALLING_THREAD]
+  public static void niceThread(int thread, int increment) {
     if (Platform.CURRENT != Platform.LINUX) {
       return;
     }
     try {
-      var _ = (int) handle("nice", JAVA_INT, JAVA_INT).invokeExact(increment);
+      int niceness =
+          (int)
+              handle("getpriority", JAVA_INT, JAVA_INT, JAVA_INT).invokeExact(PRIO_PROCESS, thread);
+      var _ =
+          (int)
+              handle("setpriority", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT)
+                  .invokeExact(PRIO_PROCESS, thread, niceness + increment);
     } catch (Throwable e) {
-      throw new AssertionError("nice downcall", e);
+      throw new AssertionError("setpriority downcall", e);
     }
   }
 

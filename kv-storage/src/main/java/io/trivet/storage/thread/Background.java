@@ -16,7 +16,7 @@ public final class Background {
   /// The whole life of a thread, which cannot be taken back to the foreground.
   public static Runnable of(Runnable life) {
     return () -> {
-      SystemCalls.niceThread(NICENESS);
+      SystemCalls.niceThread(SystemCalls.CALLING_THREAD, NICENESS);
       life.run();
     };
   }
