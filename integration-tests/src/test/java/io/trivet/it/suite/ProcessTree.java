@@ -2,8 +2,12 @@ package io.trivet.it.suite;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -11,7 +15,8 @@ import java.util.stream.Stream;
 /// A child process and all that it starts, which end together.
 ///
 /// The child leads a new process group. Daemons such as the nodes of `kv cluster start` leave that
-/// group and outlive their parent, so descendants are also recorded while the child runs.
+/// group and outlive their parent, so descendants are also recorded while the child runs. Those
+/// whose parent exits at once are found by an environment variable.
 ///
 /// Threads: one, and a shutdown hook.
 final class ProcessTree implements AutoCloseable {
@@ -20,11 +25,13 @@ final class ProcessTree implements AutoCloseable {
   /// For shutdown hooks, which remove network namespaces and mounts.
   private static final long GRACE_SECONDS = 15;
 
+  private final String marker = "TRIVET_TREE_" + UUID.randomUUID().toString().replace("-", "");
   private final Process root;
   private final Set<ProcessHandle> descendants = ConcurrentHashMap.newKeySet();
   private final Thread shutdownHook = new Thread(this::end);
 
   ProcessTree(ProcessBuilder builder) throws IOException {
+    builder.environment().put(marker, "1");
     root =
         builder
             .command(Stream.concat(Stream.of("setsid"), builder.command().stream()).toList())
@@ -77,7 +84,18 @@ final class ProcessTree implements AutoCloseable {
             .flatMap(ProcessHandle::descendants)
             .toList());
     signal("KILL", -root.pid());
+    ProcessHandle.allProcesses().filter(this::isMarked).forEach(descendants::add);
     descendants.forEach(ProcessHandle::destroyForcibly);
+  }
+
+  private boolean isMarked(ProcessHandle process) {
+    try {
+      return Files.readString(
+              Path.of("/proc/" + process.pid() + "/environ"), StandardCharsets.ISO_8859_1)
+          .contains(marker);
+    } catch (IOException otherUserOrGone) {
+      return false;
+    }
   }
 
   private static void signal(String name, long target) {

@@ -36,6 +36,16 @@ final class ProcessTreeTest {
     awaitEnd(pid);
   }
 
+  @Test
+  void daemonIsEndedAlthoughItWasNeverSeenAsADescendant() throws Exception {
+    String pid;
+    try (ProcessTree tree = shell("(setsid " + IDLE + " &); read line")) {
+      pid = tree.root().inputReader().readLine();
+    }
+
+    awaitEnd(pid);
+  }
+
   private static ProcessTree shell(String script) throws IOException {
     return new ProcessTree(new ProcessBuilder("sh", "-c", script));
   }

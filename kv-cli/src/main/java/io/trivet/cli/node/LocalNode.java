@@ -154,14 +154,17 @@ public final class LocalNode {
     return text.toString();
   }
 
-  /// Starts nodes that do not run, and that have the same JVM options.
+  /// Starts nodes that do not run.
   static void launch(List<LocalNode> nodes) throws IOException {
     NodeLaunch launch = new NodeLaunch();
     for (LocalNode node : nodes) {
       Files.createDirectories(node.folder);
-      launch.add(node.configFile, node.log(), node.folder.resolve("kv.pid"));
+      launch.add(
+          NodeLaunch.server(node.jvmOptions, node.configFile),
+          node.log(),
+          node.folder.resolve("kv.pid"));
     }
-    launch.start(nodes.getFirst().jvmOptions);
+    launch.start();
   }
 
   private Optional<ProcessHandle> noted() throws IOException {

@@ -17,53 +17,50 @@ final class NodeLaunch {
   private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final String TOOL_OPTIONS = "-Dtrivet.toolOptions=";
 
-  /// Takes three files for each node, `--`, and the command. Without job control (`-m`), the nodes
-  /// would ignore SIGINT.
+  /// Takes for each node its log, its pid file, the length of its command, and that command.
+  /// Without job control (`-m`), the nodes would ignore SIGINT.
   private static final String SCRIPT =
       """
       set -em
-      files=()
-      while [[ $1 != -- ]]; do files+=("$1"); shift; done
-      shift
-      for ((i = 0; i < ${#files[@]}; i += 3)); do
-        "$@" "${files[i]}" </dev/null >>"${files[i + 1]}" 2>&1 &
-        echo $! >"${files[i + 2]}"
+      while (($# > 0)); do
+        "${@:4:$3}" </dev/null >>"$1" 2>&1 &
+        echo $! >"$2"
+        shift $((3 + $3))
       done
       """;
 
-  private final List<String> files = new ArrayList<>();
+  private final List<String> arguments = new ArrayList<>();
+
+  /// The command that runs this program as a server.
+  ///
+  /// @param jvmOptions besides those of this process
+  static List<String> server(List<String> jvmOptions, Path config) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(inherited(ManagementFactory.getRuntimeMXBean().getInputArguments()));
+    command.addAll(jvmOptions);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of(LocalNode.MAIN_CLASS, "server", config.toString()));
+    return command;
+  }
 
   /// Adds a node.
   ///
   /// @throws IOException if its log cannot be written
-  void add(Path config, Path log, Path pid) throws IOException {
+  void add(List<String> command, Path log, Path pid) throws IOException {
     Files.write(log, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-    files.addAll(List.of(config.toString(), log.toString(), pid.toString()));
+    arguments.addAll(List.of(log.toString(), pid.toString(), Integer.toString(command.size())));
+    arguments.addAll(command);
   }
 
   /// Returns when the processes exist, and their ids are written.
-  ///
-  /// @param jvmOptions besides those of this process
-  void start(List<String> jvmOptions) throws IOException {
-    List<String> server = new ArrayList<>();
-    server.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    server.addAll(inherited(ManagementFactory.getRuntimeMXBean().getInputArguments()));
-    server.addAll(jvmOptions);
-    server.addAll(
-        List.of("-cp", System.getProperty("java.class.path"), LocalNode.MAIN_CLASS, "server"));
-    run(server);
-  }
-
-  /// Runs a program for each node, with its configuration file as the last argument.
-  void run(List<String> program) throws IOException {
+  void start() throws IOException {
     List<String> command = new ArrayList<>();
     if (Files.isExecutable(SETSID)) {
       command.add(SETSID.toString());
     }
     command.addAll(List.of("bash", "-c", SCRIPT, "kv"));
-    command.addAll(files);
-    command.add("--");
-    command.addAll(program);
+    command.addAll(arguments);
     Process shell = new ProcessBuilder(command).redirectErrorStream(true).start();
     try (InputStream output = shell.getInputStream()) {
       String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);

@@ -16,26 +16,26 @@ final class NodeLaunchTest {
   @TempDir private Path directory;
 
   @Test
-  void nodesShareANewSessionAndGetTheirOwnFiles() throws IOException {
-    launch.add(Path.of("it's $1.conf"), file("1 log"), file("1 pid"));
-    launch.add(Path.of("2.conf"), file("2 log"), file("2 pid"));
+  void nodesShareANewSessionAndGetTheirOwnCommands() throws IOException {
+    String script = "echo \"$*\"; echo $$; cut -d' ' -f6 /proc/$$/stat";
+    launch.add(List.of("sh", "-c", script, "sh", "it's $1.conf"), file("1 log"), file("1 pid"));
+    launch.add(
+        List.of("sh", "-c", script, "sh", "-Xmx32m", "2.conf"), file("2 log"), file("2 pid"));
 
-    launch.run(List.of("sh", "-c", "echo \"$0\"; echo $$; cut -d' ' -f6 /proc/$$/stat"));
+    launch.start();
 
     List<String> first = log("1 log");
     String session = first.getLast();
     assertThat(first).containsExactly("it's $1.conf", text("1 pid"), session);
-    assertThat(log("2 log")).containsExactly("2.conf", text("2 pid"), session);
+    assertThat(log("2 log")).containsExactly("-Xmx32m 2.conf", text("2 pid"), session);
     assertThat(session).isNotEqualTo(text("/proc/self/stat").split(" ", -1)[5]);
   }
 
   @Test
   void aPidFileThatCannotBeWrittenIsReported() throws IOException {
-    launch.add(Path.of("1.conf"), file("log"), file("missing/pid"));
+    launch.add(List.of("true"), file("log"), file("missing/pid"));
 
-    assertThatIOException()
-        .isThrownBy(() -> launch.run(List.of("true")))
-        .withMessageContaining("missing/pid");
+    assertThatIOException().isThrownBy(launch::start).withMessageContaining("missing/pid");
   }
 
   @Test
