@@ -28,6 +28,7 @@ final class CallbackThread implements Executor, AutoCloseable {
     thread.setRemoveOnCancelPolicy(true);
     thread.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
     thread.allowCoreThreadTimeOut(true);
+    thread.setMaximumPoolSize(1); // a thread that times out could otherwise be replaced twice
   }
 
   @Override
