@@ -13,6 +13,7 @@ import io.trivet.raft.peer.PeerProtocol;
 import io.trivet.raft.peer.SocketText;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.session.AssumedLayout;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +153,16 @@ public final class ForwardPort {
       ctx.pipeline().addLast(new NativeInput(), new ReplyWatch());
       KeepAlive.setForLane(ctx.channel());
       host.take(ctx.channel(), greeting.protocol());
+    }
+
+    /// An [EarlyConnection] may be reset while it waits.
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+      if (cause instanceof IOException) {
+        var _ = ctx.close();
+      } else {
+        ctx.fireExceptionCaught(cause);
+      }
     }
 
     private static void refuse(ChannelHandlerContext ctx, String reason) {
