@@ -172,7 +172,7 @@ def move_time(section):
 
 
 def move_latency(section, released):
-    megabytes, rate = section.size((500, 10_000), (20, 500))
+    megabytes, rate = section.size((500, 5_000), (20, 500))
     new, old = (p99s_ms(section, kv, megabytes, rate) for kv in (KV, released.path))
     names = ["The whole move", "The median second of the move", "The period before the move"]
     rows = [[name, *comparison("{:.1f} ms", ours, theirs)] for name, ours, theirs in zip(names, zip(*new), zip(*old))]
