@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Keeps all keys with a prefix in one shard, which makes requests on several of them faster."
           + " Without a pattern, lists the rules.",
-      "It moves up to 20,000 existing keys. All shards pause meanwhile, and cluster clients"
+      "It moves up to 20,000 keys or 32 MiB. All shards pause meanwhile, and cluster clients"
           + " reconnect."
     })
 final class ClusterColocate implements Callable<Integer> {
@@ -99,7 +99,7 @@ final class ClusterColocate implements Callable<Integer> {
   private static List<String> send(Lookout lookout, String[] command)
       throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
-      RespValue reply = nodeWithPrimary(lookout).call(TIMEOUT_MS, command);
+      RespValue reply = ask(nodeWithPrimary(lookout), command);
       if (reply instanceof RespValue.Array(List<RespValue> items)) {
         List<String> rules = new ArrayList<>();
         for (RespValue item : items) {
@@ -115,6 +115,15 @@ final class ClusterColocate implements Callable<Integer> {
         throw new IOException(error.replaceFirst("^ERR ", ""));
       }
       Thread.sleep(RETRY_MS);
+    }
+  }
+
+  private static RespValue ask(ClientPort node, String[] command) {
+    try {
+      return node.call(TIMEOUT_MS, command);
+    } catch (IOException e) {
+      return new RespValue.Failure(
+          "INDOUBT The coordinator did not answer; repeat the command. " + e.getMessage());
     }
   }
 

@@ -83,7 +83,7 @@ final class ClusterFiles {
       lines.add("port " + (basePort + i * NODE_DISTANCE));
       lines.add("cluster-port " + (peerPort + i));
       lines.add("bind " + HOST);
-      lines.add("dir \"" + data(folder, id) + "\"");
+      lines.add(LocalNodes.dirLine(data(folder, id)));
       lines.add("node-id " + id);
       lines.add(ENABLED);
       lines.addAll(directives);

@@ -21,7 +21,7 @@ final class SharedSettings {
   /// The default prefixes of arq, Bee-Queue, Bull and BullMQ, Celery, Dramatiq, Resque and RQ.
   private static final PlacementRules DEFAULT_RULES =
       PlacementRules.initial(
-          List.of("arq:", "bq:*:", "bull:*:", "celery$", "dramatiq:", "resque:", "rq:"));
+          List.of("arq:", "bq:*:", "bull:*:", "celery$", "dramatiq", "resque:", "rq:", "unacked"));
 
   private SharedSettings() {}
 

@@ -89,7 +89,7 @@ final class GroupFiles {
     lines.add("# A member of a group of this machine, made by kv group start.");
     lines.add("port " + self.client().port());
     lines.add("bind " + self.client().host());
-    lines.add("dir \"" + folder.resolve(self.id()).resolve("data") + "\"");
+    lines.add(LocalNodes.dirLine(folder.resolve(self.id()).resolve("data")));
     lines.add("node-id " + self.id());
     members.forEach(member -> lines.add(member.line()));
     lines.addAll(directives);

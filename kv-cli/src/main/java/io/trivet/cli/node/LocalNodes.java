@@ -60,6 +60,11 @@ public record LocalNodes(List<LocalNode> all) {
     return lines;
   }
 
+  /// The directive that names a data directory.
+  public static String dirLine(Path data) {
+    return "dir \"" + data.toString().replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+  }
+
   /// A path that does not depend on where a command runs, also not through a symbolic link.
   public static Path full(Path folder) {
     return folder.toAbsolutePath().normalize();

@@ -2,6 +2,7 @@ package io.trivet.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.ConfiguredDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +43,14 @@ final class LocalNodeTest {
     if (process != null) {
       process.destroyForcibly();
     }
+  }
+
+  @Test
+  void aDataDirectoryMayContainQuotesAndBackslashes() throws IOException {
+    Path data = folder.resolve("a \"b\\n");
+    Path file = Files.writeString(folder.resolve("n1.conf"), LocalNodes.dirLine(data) + "\n");
+
+    assertThat(ConfiguredDir.of(file)).isEqualTo(data);
   }
 
   @Test
