@@ -152,6 +152,26 @@ public final class ClusterRules {
         : new Route.Refuse.Unroutable(Reply.absentArray());
   }
 
+  /// Redirects a client that takes this member for the primary of a key's standard slot. If its
+  /// requests were forwarded, it would never refresh its slot table, and then scan the wrong
+  /// members.
+  ///
+  /// @return null if the request may be forwarded
+  @Nullable Route toStandardPrimary(CommandSpec spec, Request request) {
+    if (isPrimary(session.server().group().serving())
+        || session.inTransaction()
+        || (!session.writes(spec) && mayReadStandby())) {
+      return null;
+    }
+    int slot = keySlot.of(spec, request, session.transaction(), PlacementRules.NONE, null, null);
+    ClusterFacts facts = cluster.facts();
+    ShardFacts shard = slot == KeySlot.NONE || slot == KeySlot.SEVERAL ? null : facts.ofSlot(slot);
+    return shard != null
+            && elsewhere(session.member(), shard, slot, facts) instanceof Route.Redirect moved
+        ? moved
+        : null;
+  }
+
   /// Whether another node must send this request elsewhere, whatever its keys are: it assumes other
   /// slots or placement rules than this member has, or wants keys tracked by a member that is not
   /// primary.

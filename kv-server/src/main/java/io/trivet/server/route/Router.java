@@ -160,7 +160,7 @@ public final class Router {
       session.stray().judged(spec, isRefused);
       return route; // its clients must find the primary, which has every slot
     }
-    return shardPort == null ? route : shardPort.route(route, spec, request);
+    return shardPort == null ? route : shardPort.route(rules, route, spec, request);
   }
 
   /// Whether this is the standby's port of a cluster's only shard, which clients of Sentinel can

@@ -42,13 +42,13 @@ final class ShardPortRouter {
   /// The route of a request.
   ///
   /// @param atMember its route by the [ClusterRules]
-  Route route(Route atMember, CommandSpec spec, Request request) {
+  Route route(ClusterRules rules, Route atMember, CommandSpec spec, Request request) {
     return remote == null && atMember instanceof Route.Local && !hasPatterns(spec)
         ? atMember
-        : reconsider(atMember, spec, request);
+        : reconsider(rules, atMember, spec, request);
   }
 
-  private Route reconsider(Route atMember, CommandSpec spec, Request request) {
+  private Route reconsider(ClusterRules rules, Route atMember, CommandSpec spec, Request request) {
     Transaction transaction = session.transaction();
     if (remote != null
         && spec.routing().request() == RequestPolicy.WRITTEN_SHARDS
@@ -62,8 +62,9 @@ final class ShardPortRouter {
             ? (isExec && transaction.hasRemoteWatches())
                 || (hasPatterns(spec) && isDisplaced(spec, request))
             : isAboutSlots(atMember) && isDisplaced(spec, request);
-    if (!forwards) {
-      return remote == null || remote.inFlight.isIdle() ? atMember : Route.Wait.EARLIER;
+    Route here = forwards ? rules.toStandardPrimary(spec, request) : atMember;
+    if (here != null) {
+      return remote == null || remote.inFlight.isIdle() ? here : Route.Wait.EARLIER;
     }
     if (isExec && CrossShardRules.reservesAllShards(transaction)) {
       return new Route.Refuse.Unroutable(ErrorText.CROSS_SLOT); // FLUSHALL means this shard only
