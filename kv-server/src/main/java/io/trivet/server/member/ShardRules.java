@@ -1,6 +1,7 @@
 package io.trivet.server.member;
 
 import io.trivet.server.config.ClusterOptions;
+import io.trivet.server.crossshard.host.AutomaticRules;
 import io.trivet.server.crossshard.host.LoopScheduler;
 import io.trivet.server.crossshard.host.RunningShard;
 import io.trivet.server.crossshard.protocol.KeyPrefixes;
@@ -14,10 +15,8 @@ import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.key.PlacementRules;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -35,18 +34,14 @@ final class ShardRules implements RunningShard.RuleChanger {
   /// A prefix with more keys is left to the operator, because it may outgrow one shard.
   private static final int MAX_AUTOMATIC_KEYS = 10_000;
 
-  /// Each attempt scans the keys of all shards.
-  private static final long AUTOMATIC_INTERVAL_NS = TimeUnit.MINUTES.toNanos(10);
+  /// Keeps the pause short that no operator has asked for.
+  private static final int MAX_AUTOMATIC_MEGABYTES = 4;
 
   private final RunningShard shard;
   private final ServerAccess server;
   private final ClusterAccess cluster;
   private final RequestMemory memory;
-
-  /// The prefixes that `auto-colocate` has tried, among those that are still frequent.
-  private final Set<String> tried = new HashSet<>();
-
-  private long nextAutomaticNs;
+  private final AutomaticRules automatic;
   private long repairDelayMs = CHECK_MS;
 
   ShardRules(RunningShard shard, ServerAccess server, RequestMemory memory) {
@@ -54,12 +49,14 @@ final class ShardRules implements RunningShard.RuleChanger {
     this.server = server;
     this.cluster = Objects.requireNonNull(server.cluster());
     this.memory = memory;
-    this.nextAutomaticNs = server.clock().monotonicNs();
+    this.automatic = cluster.runningShards().automaticRules();
   }
 
   @Override
   public void change(PlacementRules basis, PlacementRules target, Consumer<Reply> done) {
-    start(new RuleChange.Request(basis, target, RuleOperation.MAX_KEYS), done);
+    start(
+        new RuleChange.Request(basis, target, RuleOperation.MAX_KEYS, RuleOperation.MAX_MEGABYTES),
+        done);
   }
 
   private void start(RuleChange.Request request, Consumer<Reply> done) {
@@ -83,9 +80,15 @@ final class ShardRules implements RunningShard.RuleChanger {
       repair();
       return;
     }
+    ClusterFacts facts = cluster.facts();
+    KeyPrefixes prefixes = cluster.runningShards().monitor().prefixes();
+    if (automatic.follow(facts.rules())) {
+      facts.rules().patterns().forEach(prefixes::forget);
+    }
     if (server.config().get(ClusterOptions.AUTO_COLOCATE)
-        && server.clock().monotonicNs() - nextAutomaticNs >= 0) {
-      colocateFrequentPrefix();
+        && facts.allowsPlacementRules()
+        && facts.rules().patterns().size() < PlacementRules.MAX_PATTERNS) {
+      colocateFrequentPrefix(facts, prefixes);
     }
     checkAfter(CHECK_MS);
   }
@@ -120,30 +123,21 @@ final class ShardRules implements RunningShard.RuleChanger {
         });
   }
 
-  private void colocateFrequentPrefix() {
-    ClusterFacts facts = cluster.facts();
-    List<String> patterns = new ArrayList<>(facts.rules().patterns());
-    List<String> frequent =
-        cluster.runningShards().monitor().prefixes().top(server.clock().wallMs()).stream()
-            .filter(count -> count.requests() >= KeyPrefixes.FREQUENT_REQUESTS)
-            .map(KeyPrefixes.Count::prefix)
-            .filter(prefix -> PlacementRules.isValid(prefix) && !patterns.contains(prefix))
-            .toList();
-    tried.retainAll(frequent);
+  private void colocateFrequentPrefix(ClusterFacts facts, KeyPrefixes prefixes) {
     String prefix =
-        frequent.stream().filter(each -> !tried.contains(each)).findFirst().orElse(null);
-    if (prefix == null
-        || !facts.allowsPlacementRules()
-        || patterns.size() == PlacementRules.MAX_PATTERNS) {
+        automatic.choose(prefixes.top(server.clock().wallMs()), server.clock().monotonicNs());
+    if (prefix == null) {
       return;
     }
-    tried.add(prefix);
+    List<String> patterns = new ArrayList<>(facts.rules().patterns());
     patterns.add(prefix);
-    nextAutomaticNs = server.clock().monotonicNs() + AUTOMATIC_INTERVAL_NS;
     LOG.info("auto-colocate adds a placement rule pattern={}", prefix);
     start(
         new RuleChange.Request(
-            facts.rules(), facts.newestRules().next(patterns), MAX_AUTOMATIC_KEYS),
+            facts.rules(),
+            facts.newestRules().next(patterns),
+            MAX_AUTOMATIC_KEYS,
+            MAX_AUTOMATIC_MEGABYTES),
         reply -> ended(prefix, reply));
   }
 
@@ -151,8 +145,8 @@ final class ShardRules implements RunningShard.RuleChanger {
   private void ended(String prefix, Reply reply) {
     if (reply instanceof Reply.Failure(String reason) && !reason.startsWith("INDOUBT")) {
       LOG.info("auto-colocate has not added its rule pattern={} reason={}", prefix, reason);
-      if (!reason.startsWith("ERR")) {
-        tried.remove(prefix);
+      if (reason.startsWith("ERR")) {
+        automatic.exclude(prefix);
       }
     }
   }

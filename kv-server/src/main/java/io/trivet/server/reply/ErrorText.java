@@ -176,6 +176,8 @@ public enum ErrorText {
       "TRYAGAIN A failover or another change interrupted the change of placement rules"),
   RULES_TOO_MANY_KEYS(
       "ERR The change would move more than %s keys, or too many long ones; nothing was changed. Delete some, or use a narrower pattern"),
+  RULES_TOO_MANY_BYTES(
+      "ERR The change would move more than %s MiB, during which all shards wait; nothing was changed. Delete some keys, or use a narrower pattern"),
   RULES_IN_DOUBT("INDOUBT The placement rules may or may not have changed. Repeat the command"),
   RULES_TOO_SLOW(
       "ERR Reading the keys to move took over %s s, during which all shards wait; nothing was"

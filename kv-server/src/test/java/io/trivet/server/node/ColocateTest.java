@@ -18,6 +18,7 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -211,6 +212,32 @@ final class ColocateTest {
     assertThat(run("RPUSH bull:mail:wait x; LLEN bull:mail:wait")).containsExactly("1", "1");
   }
 
+  @Test
+  void aStandbyRedirectsToThePrimaryOfTheStandardSlot() throws Exception {
+    create(2);
+    for (String key : List.of("bull:mail:1", "bull:mail:2", "bull:mail:3")) {
+      try (RedisTalk standby = copyOfStandardSlot(key, 1)) {
+        assertThat(standby.ask("SET", key, "1"))
+            .contains("MOVED")
+            .isEqualTo(standby.ask("SET", "{" + key + "}", "1"));
+        assertThat(run(standby, "READONLY; EXISTS " + key)).containsExactly("OK", "0");
+      }
+    }
+  }
+
+  @Test
+  void refusesTooManyBytesUntilSomeAreDeleted() throws Exception {
+    create(2);
+    client.askAll(IntStream.range(0, 40).mapToObj("SETRANGE app:%d 1000000 x"::formatted).toList());
+    assertThat(ask("CLUSTER COLOCATE ADD app:")).contains("more than 32 MiB");
+    restartAll(); // the keys are on disk now
+    assertThat(ask("CLUSTER COLOCATE ADD app:")).contains("more than 32 MiB");
+
+    client.askAll(IntStream.range(2, 40).mapToObj("DEL app:%d"::formatted).toList());
+    assertThat(ask("CLUSTER COLOCATE ADD app:")).isEqualTo("[app:, bull:*:]");
+    assertThat(keysInSlotOf("app:")).isEqualTo(2);
+  }
+
   private RedisTalk primaryOfStandardSlot(String key) throws IOException {
     return copyOfStandardSlot(key, 0);
   }
@@ -314,8 +341,9 @@ final class ColocateTest {
     create(2, "auto-colocate yes");
     run("MSET lock:a 1 lock:b 2 lock:c 3 lock:d 4");
 
-    for (int i = 0; i <= KeyPrefixes.FREQUENT_REQUESTS; i++) {
-      assertThat(ask("MGET lock:a lock:b lock:c lock:d")).isEqualTo("[1, 2, 3, 4]");
+    for (int sent = 0; sent <= KeyPrefixes.FREQUENT_REQUESTS; sent += 50) {
+      assertThat(client.askAll(Collections.nCopies(50, "MGET lock:a lock:b lock:c lock:d")))
+          .containsOnly("[1, 2, 3, 4]");
     }
 
     RunningServer.await(() -> ask("CLUSTER COLOCATE LIST").equals("[bull:*:, lock:]"));

@@ -57,7 +57,10 @@ public final class MisplacedKeys implements AutoCloseable {
   private @Nullable Iterator<DatabaseKey> unloaded;
 
   @GuardedBy("this")
-  private boolean hasMissed;
+  private List<DatabaseKey> missed = List.of();
+
+  @GuardedBy("this")
+  private long contentBytes;
 
   /// Begins to observe the writes.
   public MisplacedKeys(Keyspace keyspace, PlacementRules target, int maxKeys) {
@@ -136,25 +139,47 @@ public final class MisplacedKeys implements AutoCloseable {
       unloaded = keys().iterator();
     }
     List<ColdKey> missing = new ArrayList<>();
+    List<DatabaseKey> cold = new ArrayList<>();
     try (OwnedTxn txn = OwnedTxn.unlogged(keyspace)) {
-      while (!hasMissed && missing.size() < KEYS_PER_LOAD && unloaded.hasNext()) {
-        missing.addAll(missingOf(unloaded.next(), txn));
+      for (DatabaseKey key : missed) {
+        var _ = measure(key, txn);
+      }
+      while (missed.isEmpty() && missing.size() < KEYS_PER_LOAD && unloaded.hasNext()) {
+        DatabaseKey key = unloaded.next();
+        if (missing.addAll(measure(key, txn))) {
+          cold.add(key);
+        }
       }
     }
-    hasMissed = !missing.isEmpty();
-    if (hasMissed) {
+    missed = cold;
+    if (!missing.isEmpty()) {
       throw new ColdMissException(missing);
     }
     return !unloaded.hasNext();
   }
 
-  private List<ColdKey> missingOf(DatabaseKey key, OwnedTxn txn) {
+  /// Makes [#loadSome] start again.
+  public synchronized void rewind() {
+    unloaded = null;
+    missed = List.of();
+    contentBytes = 0;
+  }
+
+  /// About the size of the values that [#loadSome] has passed.
+  public synchronized long contentBytes() {
+    return contentBytes;
+  }
+
+  /// Adds the size of a key, or returns what must be loaded first.
+  @GuardedBy("this")
+  private List<ColdKey> measure(DatabaseKey key, OwnedTxn txn) {
     txn.begin(key.database(), 0);
     txn.inspect();
     txn.lock(current.slotOf(key.key()));
     try {
       if (keyspace.rules().equals(current)) {
         txn.requireResident(key.key());
+        contentBytes += KeyExport.contentBytes(txn, key.key());
       }
       return List.of();
     } catch (ColdMissException miss) {

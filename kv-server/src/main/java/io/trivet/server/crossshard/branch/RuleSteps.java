@@ -56,9 +56,14 @@ final class RuleSteps {
     return switch (operation) {
       case RuleOperation.Search(PlacementRules rules, boolean isFirst) -> {
         MisplacedKeys running = searchFor(rules, isFirst);
+        if (isFirst) {
+          running.rewind();
+        }
         running.scanSome();
         requireWithinLimit(running);
-        yield Reply.integer(running.isDone() && running.loadSome() ? 1 : 0);
+        boolean isDone = running.isDone() && running.loadSome();
+        yield Reply.array(
+            List.of(Reply.integer(isDone ? 1 : 0), Reply.integer(running.contentBytes())));
       }
       case RuleOperation.ListKeys(PlacementRules rules) -> list(rules, txn);
       case RuleOperation.Relocate move -> {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunningShards {
   private final Map<Integer, RunningShard> running = new ConcurrentHashMap<>();
   private final TransactionMonitor monitor = new TransactionMonitor();
+  private final AutomaticRules automaticRules = new AutomaticRules();
   private volatile @Nullable Function<RunningShard, Transport> transports;
 
   /// Sets how shards reach each other, before any member starts. Without this call, no primary runs
@@ -37,6 +38,11 @@ public final class RunningShards {
   /// The figures of all instances, past and present.
   public TransactionMonitor monitor() {
     return monitor;
+  }
+
+  /// What `auto-colocate` remembers across epochs.
+  public AutomaticRules automaticRules() {
+    return automaticRules;
   }
 
   @Nullable Function<RunningShard, Transport> transports() {

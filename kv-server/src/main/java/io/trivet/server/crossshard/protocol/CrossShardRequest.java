@@ -53,8 +53,13 @@ public interface CrossShardRequest {
     return 1;
   }
 
-  /// For the statistics: the claims of one of those requests.
-  default Collection<Claim> claimsOf(int request, Supplier<Collection<Claim>> all) {
+  /// For the key prefixes: the same, but a pipeline counts each of its requests.
+  default int partCount() {
+    return requestCount();
+  }
+
+  /// The claims of one of those parts.
+  default Collection<Claim> claimsOf(int part, Supplier<Collection<Claim>> all) {
     return all.get();
   }
 

@@ -3,6 +3,7 @@ package io.trivet.server.crossshard.protocol;
 import static java.util.concurrent.TimeUnit.MINUTES;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,23 +25,25 @@ public final class KeyPrefixes {
   private static final int MOST_REPORTED = 5;
   private static final int MOST_BYTES = 128;
   private static final int MOST_NAME_BYTES = 20;
+  private static final int MAX_DIGITS_AND_DOTS = 2;
   private static final long PERIOD_MS = MINUTES.toMillis(1);
 
   /// A prefix and its count.
   ///
-  /// @param prefix ends with a colon, and contains only letters and `_-*:`
+  /// @param prefix ends with a colon, and contains only letters, digits and `._-*:`
   public record Count(String prefix, long requests) {}
 
   @GuardedBy("this")
   private Map<String, Long> current = new HashMap<>();
 
   @GuardedBy("this")
-  private Map<String, Long> previous = Map.of();
+  private Map<String, Long> previous = new HashMap<>();
 
   @GuardedBy("this")
   private long period;
 
-  /// Counts requests like this one, unless its keys share no prefix that ends with a colon.
+  /// Counts requests like this one, unless its keys share no prefix that ends with a colon. No rule
+  /// would move a key that has a hash tag.
   ///
   /// @param keys at least one
   void add(List<Bytes> keys, int requests, long nowMs) {
@@ -54,6 +57,9 @@ public final class KeyPrefixes {
     Bytes first = keys.getFirst();
     int length = Math.min(first.length(), MOST_BYTES);
     for (Bytes key : keys) {
+      if (Slot.hasTag(key.array())) {
+        return "";
+      }
       int same = 0;
       while (same < Math.min(length, key.length()) && key.at(same) == first.at(same)) {
         same++;
@@ -64,16 +70,21 @@ public final class KeyPrefixes {
     for (int from = 0, at = 0; at < length; at++) {
       if (first.at(at) == ':') {
         Bytes segment = first.slice(from, at);
-        prefix.append(isName(segment) ? segment.toString() : "*").append(':');
+        prefix.append(isName(segment, from == 0) ? segment.toString() : "*").append(':');
         from = at + 1;
       }
     }
     return prefix.toString();
   }
 
-  /// Any other segment may be an id, an address or a token, and is shown as `*`.
-  private static boolean isName(Bytes segment) {
+  /// Any other segment may be an id, an address or a token, and is shown as `*`. The first may also
+  /// be like `v2` or `my.app`.
+  private static boolean isName(Bytes segment, boolean isFirst) {
+    int extras = isFirst && !segment.isEmpty() && segment.at(0) >= 'A' ? MAX_DIGITS_AND_DOTS : 0;
     for (byte b : segment.array()) {
+      if (((b >= '0' && b <= '9') || b == '.') && extras-- > 0) {
+        continue;
+      }
       if (!((b >= 'a' && b <= 'z') || (b >= 'A' && b <= 'Z') || b == '_' || b == '-')) {
         return false;
       }
@@ -89,6 +100,12 @@ public final class KeyPrefixes {
       current.replaceAll((_, requests) -> requests - 1);
       current.values().removeIf(requests -> requests == 0);
     }
+  }
+
+  /// Drops the counts that a new rule with this pattern has made obsolete.
+  public synchronized void forget(String pattern) {
+    current.keySet().removeIf(prefix -> prefix.startsWith(pattern));
+    previous.keySet().removeIf(prefix -> prefix.startsWith(pattern));
   }
 
   /// The most frequent prefixes of this and the previous minute, the highest count first.
@@ -108,7 +125,7 @@ public final class KeyPrefixes {
   private void advance(long nowMs) {
     long now = nowMs / PERIOD_MS;
     if (now != period && now != period - 1) {
-      previous = now == period + 1 ? current : Map.of();
+      previous = now == period + 1 ? current : new HashMap<>();
       current = new HashMap<>();
       period = now;
     }

@@ -247,7 +247,7 @@ final class RunningRequest {
   }
 
   void completed(ShardRanges ranges) {
-    int requests = request.requestCount();
+    int requests = request.partCount();
     int stride = Math.ceilDiv(requests, PREFIX_SAMPLES);
     for (int i = 0; i < requests; i += stride) {
       countPrefix(request.claimsOf(i, this::claims), Math.min(stride, requests - i), ranges);

@@ -10,11 +10,15 @@ public sealed interface RuleOperation extends Operation {
   /// The most keys that one change moves. All shards wait meanwhile.
   int MAX_KEYS = 20_000;
 
+  /// The same for their values.
+  int MAX_MEGABYTES = 32;
+
   /// The new rules.
   PlacementRules rules();
 
   /// Continues the shard's search for the keys that will get another slot. It needs no reservation,
-  /// and the search outlives the attempt. The reply is 1 when it is done, else 0.
+  /// and the search outlives the attempt. The reply is an array: 1 when it is done, else 0; and the
+  /// bytes of the values found so far.
   ///
   /// @param isFirst whether it may begin a search, in place of any other
   record Search(PlacementRules rules, boolean isFirst) implements RuleOperation {}

@@ -13,9 +13,11 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// An EXEC, or one command that does not wait, as a transaction across shards.
@@ -131,6 +133,19 @@ final class CommandTransaction implements BatchMember {
       claims.addAll(isExec ? Planner.claims(call, home) : Planner.claimsAlone(call, home));
     }
     return claims;
+  }
+
+  /// A command with one key is part of a transaction, whose bounds home does not know.
+  @Override
+  public int partCount() {
+    boolean isDivisible =
+        isBatch() && calls.stream().allMatch(call -> call.spec().strategy() != null);
+    return isDivisible ? calls.size() : 1;
+  }
+
+  @Override
+  public Collection<Claim> claimsOf(int part, Supplier<Collection<Claim>> all) {
+    return partCount() > 1 ? Planner.claims(calls.get(part), home) : all.get();
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.trivet.server.crossshard.step.StepResult;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.key.PlacementRules;
+import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -43,7 +44,9 @@ public final class RuleChange implements CrossShardRequest {
   ///
   /// @param basis the change fails if a shard has newer rules than these
   /// @param maxKeys it also fails if it would move more
-  public record Request(PlacementRules basis, PlacementRules target, int maxKeys) {}
+  /// @param maxMegabytes or if the search finds more, before any shard pauses
+  public record Request(
+      PlacementRules basis, PlacementRules target, int maxKeys, int maxMegabytes) {}
 
   /// @param done gets OK once the change is committed, or an error
   public RuleChange(
@@ -122,8 +125,18 @@ public final class RuleChange implements CrossShardRequest {
         RuleTransaction.steps(
             execution, _ -> List.of(new RuleOperation.Search(request.target(), isFirst))),
         answers -> {
-          if (answers.values().stream()
-              .allMatch(each -> StepResult.decode(each).reply(0).equals(Reply.integer(1)))) {
+          boolean isDone = true;
+          long bytes = 0;
+          for (Bytes answer : answers.values()) {
+            List<? extends Reply> fields = Merging.elements(StepResult.decode(answer).reply(0));
+            isDone &= fields.getFirst().equals(Reply.integer(1));
+            bytes += ((Reply.Int64) fields.getLast()).value();
+          }
+          if (bytes > ((long) request.maxMegabytes() << 20)
+              && !request.basis().equals(request.target())) {
+            reply = Reply.error(ErrorText.RULES_TOO_MANY_BYTES, request.maxMegabytes());
+            execution.rollBack();
+          } else if (isDone) {
             execution.commit();
           } else {
             search(execution, false);
@@ -140,7 +153,7 @@ public final class RuleChange implements CrossShardRequest {
   @Override
   public void ended(Outcome outcome) {
     results.release();
-    if (outcome instanceof Outcome.Completed && !isSearched) {
+    if (outcome instanceof Outcome.Completed && !isSearched && reply.equals(Reply.OK)) {
       isSearched = true;
       results = memory.lease();
       start();

@@ -227,9 +227,9 @@ final class SharedTransaction implements CrossShardRequest {
   }
 
   @Override
-  public Collection<Claim> claimsOf(int request, Supplier<Collection<Claim>> all) {
+  public Collection<Claim> claimsOf(int part, Supplier<Collection<Claim>> all) {
     List<Claim> claims = new ArrayList<>();
-    for (Call call : executed.get(request).calls()) {
+    for (Call call : executed.get(part).calls()) {
       claims.addAll(Planner.claims(call, home));
     }
     return claims;

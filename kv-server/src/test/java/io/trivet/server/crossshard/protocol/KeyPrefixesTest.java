@@ -33,6 +33,17 @@ final class KeyPrefixesTest {
   }
 
   @Test
+  void onlyPrefixesThatARuleWouldHelpAreKept() {
+    add(0, "user:{1}", "user:{2}");
+    add(0, "v2:7:a", "v2:7:b");
+    add(0, "f3a91c:a", "f3a91c:b");
+    add(0, "done:x:a", "done:x:b");
+    prefixes.forget("done:");
+
+    assertThat(prefixes.top(0)).containsExactly(new Count("*:", 1), new Count("v2:*:", 1));
+  }
+
+  @Test
   void frequentPrefixSurvivesAnyNumberOfRareOnes() {
     for (int i = 0; i < 3_300; i++) {
       String rare = "" + (char) ('a' + i % 26) + (char) ('a' + i / 26 % 26) + "_".repeat(i / 676);

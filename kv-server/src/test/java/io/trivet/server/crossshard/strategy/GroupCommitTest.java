@@ -52,20 +52,19 @@ final class GroupCommitTest {
     TransactionMonitor monitor = cluster.shard(1).monitor;
     assertThat(monitor.ended(TransactionMonitor.Result.COMPLETED))
         .isEqualTo(BatchQueue.MAX_IN_FLIGHT + 3);
-    assertThat(monitor.prefixes().top(cluster.clock.wallMs()))
-        .containsExactly(new KeyPrefixes.Count("job:", 2), new KeyPrefixes.Count("old:", 1));
+
     assertThat(monitor.batched()).isEqualTo(3);
   }
 
   @Test
   void theSampledPrefixesOfALargeBatchCountForAllItsRequests() {
     for (int i = 0; i < 23; i++) {
-      start("MGET job:{a}%d job:{b}".formatted(i));
+      start("MGET %1$s:a %1$s:b %1$s:c %1$s:d".formatted(i < 18 ? "job" : "old"));
     }
     cluster.settle();
 
     assertThat(cluster.shard(1).monitor.prefixes().top(cluster.clock.wallMs()))
-        .containsExactly(new KeyPrefixes.Count("job:", 23));
+        .containsExactly(new KeyPrefixes.Count("job:", 18), new KeyPrefixes.Count("old:", 5));
   }
 
   @Test
