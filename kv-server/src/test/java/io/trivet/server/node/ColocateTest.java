@@ -32,6 +32,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// CLUSTER COLOCATE on three real nodes with a shard each (ADR 0131).
 @Tag("servers")
@@ -236,6 +238,21 @@ final class ColocateTest {
     client.askAll(IntStream.range(2, 40).mapToObj("DEL app:%d"::formatted).toList());
     assertThat(ask("CLUSTER COLOCATE ADD app:")).isEqualTo("[app:, bull:*:]");
     assertThat(keysInSlotOf("app:")).isEqualTo(2);
+  }
+
+  /// Nothing can be evicted while the change holds the shards.
+  @ParameterizedTest
+  @ValueSource(strings = {"appendfsync everysec", "persistence none"})
+  void aFullCacheFinishesAChange(String persistence) throws Exception {
+    create(2, "maxmemory 24mb", "maxmemory-policy allkeys-lru", persistence);
+    String value = "x".repeat(10_000);
+    for (int i = 0; i < 5_100; i++) {
+      assertThat(client.ask("SET", (i < 4_500 ? "filler:" : "app:") + i, value)).isEqualTo("OK");
+    }
+
+    assertThat(ask("CLUSTER COLOCATE ADD app:")).isEqualTo("[app:, bull:*:]");
+    assertThat(ask("MSET a 1 b 1 c 1")).isEqualTo("OK");
+    assertThat(keysInSlotOf("app:")).isPositive();
   }
 
   private RedisTalk primaryOfStandardSlot(String key) throws IOException {

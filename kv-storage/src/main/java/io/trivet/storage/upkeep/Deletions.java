@@ -41,6 +41,11 @@ public final class Deletions {
   private static final int MANY_TOMBSTONES_SHIFT = 5;
 
   private static final long CHECKPOINT_PAUSE_MS = 1_000;
+
+  /// Waits for memory end when reservations have kept all candidates for so long, because their
+  /// holder may be waiting itself.
+  private static final long MAX_RESERVED_MS = 5_000;
+
   private static final long NEVER = -1;
 
   /// The room where nothing limits memory; small enough to compute with.
@@ -64,6 +69,7 @@ public final class Deletions {
   private long activeMs;
 
   private long hurriedRedoSequence = NEVER;
+  private long reservedSinceMs = NEVER;
 
   /// Whether this step has found no large collection to delete: other keys are deleted then.
   private boolean doCollectionsStay;
@@ -73,6 +79,8 @@ public final class Deletions {
   /// What came of an attempt to evict one key.
   private enum Outcome {
     EVICTED,
+    /// The key is reserved, or has changed since it was chosen.
+    SKIPPED,
     /// The key must move to disk, and cannot yet.
     DELAYED,
     /// Memory is within its limits, the WAL has no room, or a long script holds all candidates.
@@ -121,7 +129,7 @@ public final class Deletions {
     allowance.update(log.appendedSequence(), evictor.maxBytes(), -freeBytes());
     long flushedBytes = flushedBytes();
     long evictedKeys = keyspace.evictedKeys();
-    Outcome outcome = evict(random, nowMs, flushedBytes);
+    Outcome outcome = stuckIfLongReserved(evict(random, nowMs, flushedBytes), nowMs);
     boolean isFreeing =
         tombstones.bytes() + flushedBytes > 0 || (outcome == Outcome.STUCK && isFlushPending());
     if (outcome == Outcome.DELAYED) {
@@ -144,6 +152,17 @@ public final class Deletions {
     }
     evictor.settle(isHopeless, wait -> !wait.isRead());
     return outcome == Outcome.EVICTED;
+  }
+
+  private Outcome stuckIfLongReserved(Outcome outcome, long nowMs) {
+    if (outcome != Outcome.SKIPPED || keyspace.reservations().isEmpty()) {
+      reservedSinceMs = NEVER;
+      return outcome;
+    }
+    if (reservedSinceMs == NEVER || nowMs < reservedSinceMs) {
+      reservedSinceMs = nowMs;
+    }
+    return nowMs - reservedSinceMs >= MAX_RESERVED_MS ? Outcome.STUCK : outcome;
   }
 
   /// The part of eviction that concerns the keys which are only in this store.
@@ -207,6 +226,7 @@ public final class Deletions {
     }
     Pool pool = source.pool(random, nowMs);
     int delayed = 0;
+    boolean areAllSkipped = true;
     for (int i = 0; i < KEYS_AT_ONCE; i++) {
       Outcome outcome =
           log.hasRoom(KeyDeleter.FRAME_BYTES)
@@ -216,8 +236,9 @@ public final class Deletions {
       if (outcome == Outcome.DONE || outcome == Outcome.STUCK || delayed == MOST_FAILED_UNLOADS) {
         return outcome;
       }
+      areAllSkipped &= outcome == Outcome.SKIPPED;
     }
-    return Outcome.EVICTED;
+    return areAllSkipped ? Outcome.SKIPPED : Outcome.EVICTED;
   }
 
   /// Divides a large excess among the threads, if plain sampling is all that it needs.
@@ -268,9 +289,10 @@ public final class Deletions {
           : Outcome.STUCK;
     }
     if (allowance.permits(victim)) {
-      if (delete(victim, nowMs)) {
-        allowance.deletedFromMemory(victim);
+      if (!delete(victim, nowMs)) {
+        return Outcome.SKIPPED;
       }
+      allowance.deletedFromMemory(victim);
       return Outcome.EVICTED;
     }
     int samples = evictor.samples();

@@ -101,6 +101,37 @@ class DeletionsTest {
   }
 
   @Test
+  void aWaitEndsAlthoughAllKeysStayReserved() throws IOException {
+    try (SimCheckpoint node = filled();
+        OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
+      Reservation reservation =
+          keyspace(node).reservations().tryReserve(Claims.ofShard(LockMode.EXCLUSIVE));
+      Evictor evictor =
+          new Evictor(
+              keyspace(node),
+              () -> 16 << 20,
+              0,
+              MemoryBudget.unlimited().share(),
+              () -> {},
+              () -> false);
+      evictor.options(
+          HousekeepingOptions.defaults()
+              .withMaxMemoryBytes(8 << 20)
+              .withPolicy(EvictionPolicy.ALLKEYS_LRU));
+      Deletions deletions =
+          new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0);
+      evictor.await(0, false, _ -> {});
+      SplittableRandom random = new SplittableRandom(7);
+
+      assertThat(deletions.step(random, node.clock.wallMs())).as("has more to do").isFalse();
+      assertThat(evictor.isAwaited()).isTrue();
+      deletions.step(random, node.clock.wallMs() + 5_000);
+      assertThat(evictor.isAwaited()).isFalse();
+      reservation.release();
+    }
+  }
+
+  @Test
   void deletesWhatIsUsedLeastOften() throws IOException {
     try (SimCheckpoint node = new SimCheckpoint()) {
       keyspace(node).accessClock().countFrequency(true, 0, 1);

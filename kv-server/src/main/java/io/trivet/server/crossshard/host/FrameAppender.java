@@ -134,6 +134,9 @@ final class FrameAppender {
     }
     if (standbysApplied.getAsLong() < sequence && thread.nowNs() - deadlineNs < 0) {
       thread.after(FIRST_RETRY_NS, () -> pace(frame, sequence, deadlineNs));
+    } else if (storage.evictor().policy().deletes()
+        && storage.keyspace().reservations().coversShard()) {
+      attempt(frame); // a cache can delete no key until this draft is applied
     } else {
       report(frame, Cause.LOAD);
       runner.awaitRoom(NoRoomException.ofTransaction(0), _ -> thread.execute(() -> attempt(frame)));
