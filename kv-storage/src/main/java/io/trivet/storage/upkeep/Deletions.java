@@ -150,7 +150,11 @@ public final class Deletions {
       evictor.makeRoomToRead(random, nowMs);
       hasUnloaded |= keyspace.cooledKeys() != cooledKeys;
     }
-    evictor.settle(isHopeless, wait -> !wait.isRead());
+    if (isHopeless && reservedSinceMs != NEVER) {
+      evictor.refuseWaitingWrites(); // later ones may find the keys released
+    } else {
+      evictor.settle(isHopeless, wait -> !wait.isRead());
+    }
     return outcome == Outcome.EVICTED;
   }
 
@@ -226,7 +230,7 @@ public final class Deletions {
     }
     Pool pool = source.pool(random, nowMs);
     int delayed = 0;
-    boolean areAllSkipped = true;
+    boolean hasEvicted = false;
     for (int i = 0; i < KEYS_AT_ONCE; i++) {
       Outcome outcome =
           log.hasRoom(KeyDeleter.FRAME_BYTES)
@@ -236,9 +240,9 @@ public final class Deletions {
       if (outcome == Outcome.DONE || outcome == Outcome.STUCK || delayed == MOST_FAILED_UNLOADS) {
         return outcome;
       }
-      areAllSkipped &= outcome == Outcome.SKIPPED;
+      hasEvicted |= outcome == Outcome.EVICTED;
     }
-    return areAllSkipped ? Outcome.SKIPPED : Outcome.EVICTED;
+    return hasEvicted ? Outcome.EVICTED : Outcome.SKIPPED;
   }
 
   /// Divides a large excess among the threads, if plain sampling is all that it needs.
@@ -271,6 +275,9 @@ public final class Deletions {
     }
     if (hasManyCollections && !doCollectionsStay) {
       Outcome outcome = evictBest(pool, random, nowMs, true);
+      if (outcome == Outcome.SKIPPED && isShort) {
+        return evictBest(pool, random, nowMs, false);
+      }
       if (outcome != Outcome.STUCK) {
         return outcome;
       }

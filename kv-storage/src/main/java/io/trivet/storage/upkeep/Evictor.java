@@ -490,6 +490,11 @@ public final class Evictor implements ReadRoom {
     isFull = isStuck && excessBytes() > 0;
   }
 
+  /// Like a [#settle] that is stuck, but memory does not count as [full][#isFull].
+  void refuseWaitingWrites() {
+    waits.settle(this::hasRoom, wait -> isOverdue(wait) || !wait.isRead());
+  }
+
   private boolean isOverdue(MemoryWaits.Wait wait) {
     long longestMs = wait.isPatient() ? LONGEST_PATIENT_WAIT_MS : LONGEST_READ_WAIT_MS;
     return waits.blockedMs(wait) >= (wait.isRead() ? longestMs : LONGEST_WRITE_WAIT_MS);

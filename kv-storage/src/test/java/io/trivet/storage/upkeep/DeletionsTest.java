@@ -118,8 +118,7 @@ class DeletionsTest {
           HousekeepingOptions.defaults()
               .withMaxMemoryBytes(8 << 20)
               .withPolicy(EvictionPolicy.ALLKEYS_LRU));
-      Deletions deletions =
-          new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0);
+      Deletions deletions = new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0);
       evictor.await(0, false, _ -> {});
       SplittableRandom random = new SplittableRandom(7);
 
@@ -127,6 +126,7 @@ class DeletionsTest {
       assertThat(evictor.isAwaited()).isTrue();
       deletions.step(random, node.clock.wallMs() + 5_000);
       assertThat(evictor.isAwaited()).isFalse();
+      assertThat(evictor.isFull()).isFalse();
       reservation.release();
     }
   }

@@ -61,7 +61,8 @@ final class RuleSteps {
         }
         running.scanSome();
         requireWithinLimit(running);
-        boolean isDone = running.isDone() && running.loadSome();
+        // A step is repeated after a load, so the one that rewinds would keep all values in memory.
+        boolean isDone = !isFirst && running.isDone() && running.loadSome();
         yield Reply.array(
             List.of(Reply.integer(isDone ? 1 : 0), Reply.integer(running.contentBytes())));
       }

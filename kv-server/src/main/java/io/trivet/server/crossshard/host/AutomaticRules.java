@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the rules that `auto-colocate` adds. It belongs to the node, because each change of the
@@ -49,12 +50,20 @@ public final class AutomaticRules {
       if (count.requests() >= KeyPrefixes.FREQUENT_REQUESTS
           && PlacementRules.isValid(prefix)
           && !excluded.contains(prefix)
-          && rules.patterns().stream().noneMatch(pattern -> pattern.startsWith(prefix))) {
+          && rules.patterns().stream().noneMatch(pattern -> overlap(prefix, pattern))) {
         triedNs = nowNs;
         return prefix;
       }
     }
     return null;
+  }
+
+  /// Whether two patterns agree in all segments that both have.
+  private static boolean overlap(String prefix, String pattern) {
+    String[] own = prefix.split(":", 0);
+    String[] other = pattern.split(":", 0);
+    return IntStream.range(0, Math.min(own.length, other.length))
+        .allMatch(i -> own[i].equals(other[i]) || own[i].equals("*") || other[i].contains("*"));
   }
 
   /// This pattern is not to be chosen again.

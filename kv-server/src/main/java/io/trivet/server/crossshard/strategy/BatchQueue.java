@@ -123,7 +123,7 @@ final class BatchQueue {
 
     @Override
     public int hashCode() {
-      return isPop() ? pop.hashCode() : access.ordinal();
+      return isPop() ? pop.hashCode() : access.name().hashCode();
     }
   }
 
