@@ -166,8 +166,7 @@ public final class ClusterOptions {
           .means(
               "Whether the cluster adds a placement rule for a prefix that 1,000 requests across"
                   + " shards have used on one node within two minutes, if it has at most 10,000"
-                  + " keys. Such a prefix then stays in one"
-                  + " shard, however much it grows.");
+                  + " keys and 4 MiB. Such a prefix then stays in one shard, however much it grows.");
 
   private ClusterOptions() {}
 

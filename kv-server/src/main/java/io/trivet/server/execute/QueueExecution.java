@@ -87,8 +87,13 @@ public final class QueueExecution {
 
   /// Whether a key of the transaction's database has changed since WATCH.
   public static boolean isChanged(Transaction.Watched watched, OwnedTxn txn) {
-    return Watches.isChanged(
-        txn, watched.key(), watched.space(), watched.version(), watched.sequence());
+    boolean isComparable =
+        watched.epoch() == 0
+            || watched.epoch() == txn.keyspace().epoch()
+            || txn.keyspace().history().includes(watched.epoch(), watched.sequence());
+    return !isComparable
+        || Watches.isChanged(
+            txn, watched.key(), watched.space(), watched.version(), watched.sequence());
   }
 
   /// Locks and executes a queue without scripts.

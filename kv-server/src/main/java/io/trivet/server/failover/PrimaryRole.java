@@ -191,8 +191,16 @@ final class PrimaryRole implements AgentListener, SessionListener {
 
   @Override
   public void serving(int epoch) {
+    storage.keyspace().history(storage.keyspace().history().fromEpoch(firstLosslessEpoch()));
     transactions.start(
         appointment, required().commitPoint(), () -> serve(epoch), group -> renew(epoch, group));
+  }
+
+  /// The oldest epoch of which this copy is sure to have every committed frame.
+  private int firstLosslessEpoch() {
+    return appointment.policy().writePolicy() == WritePolicy.IN_SYNC
+        ? appointment.forcedEpoch()
+        : appointment.epoch();
   }
 
   private void renew(int epoch, AgentScheduler group) {
@@ -210,12 +218,9 @@ final class PrimaryRole implements AgentListener, SessionListener {
     door.lead(required().lease(), required().confirmations());
     view.epochRules(storage.keyspace().rules()); // before a transaction can change them
     transactions.open();
-    boolean isInSync = appointment.policy().writePolicy() == WritePolicy.IN_SYNC;
     served =
         new PrimaryReceipts(
-            Objects.requireNonNull(receiptLog),
-            following.receipts(),
-            isInSync ? appointment.forcedEpoch() : epoch);
+            Objects.requireNonNull(receiptLog), following.receipts(), firstLosslessEpoch());
     view.roles().primary(true, true);
     clients.resume();
   }

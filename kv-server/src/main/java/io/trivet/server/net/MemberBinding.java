@@ -2,6 +2,7 @@ package io.trivet.server.net;
 
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.route.CrossShardRules;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.LocalMember;
 import io.trivet.server.session.Outbox;
@@ -61,12 +62,16 @@ final class MemberBinding {
     }
   }
 
-  /// The member of a shard steps down or stops. The client loses what it watches there, and its
+  /// The member of a shard steps down or stops. It no longer checks the client's watches, and a
   /// blocking command is routed again with the rest of its timeout.
   void endWaitsAt(int shard, CommandLoop ended) {
     Session session = connection.session();
     if (session.transaction().watchedShard() == shard) {
-      session.transaction().endTenure();
+      if (CrossShardRules.applyTo(session)) {
+        session.transaction().detachWatches();
+      } else {
+        session.transaction().endTenure();
+      }
     }
     BlockedCall wait = session.blockedCall();
     if (isAt(ended) && wait != null && ended.dispatcher().endWait(connection)) {

@@ -178,6 +178,8 @@ public enum ErrorText {
       "ERR The change would move more than %s keys, or too many long ones; nothing was changed. Delete some, or use a narrower pattern"),
   RULES_TOO_MANY_BYTES(
       "ERR The change would move more than %s MiB, during which all shards wait; nothing was changed. Delete some keys, or use a narrower pattern"),
+  RULES_NOT_SERVED(
+      "ERR The rules have changed, but a shard does not serve yet; see kv cluster status"),
   RULES_IN_DOUBT("INDOUBT The placement rules may or may not have changed. Repeat the command"),
   RULES_TOO_SLOW(
       "ERR Reading the keys to move took over %s s, during which all shards wait; nothing was"

@@ -147,7 +147,7 @@ public final class ClusterRules {
     if (!CrossShardRules.fits(spec, request, transaction, home.slots(), rules)) {
       return new Route.Coordinate(shard, Route.Local.of(member));
     }
-    return transaction.watched().stream().allMatch(each -> each.epoch() == home.epoch())
+    return transaction.watched().stream().allMatch(each -> each.epoch() != 0)
         ? route(member, spec, request)
         : new Route.Refuse.Unroutable(Reply.absentArray());
   }

@@ -47,9 +47,17 @@ record ExecPlacement(Transaction transaction, int slot, ClusterFacts facts, Orig
       return WATCHED_KEYS_CHANGED;
     }
     if (mayCoordinate() && needsCoordinator()) {
-      return CrossShardRules.isSupported(transaction) || staysInShard(exec, request)
-          ? new HomeSelection(facts, origin).route(exec, request, transaction)
-          : notAcrossShards();
+      boolean isSupported = CrossShardRules.isSupported(transaction);
+      if (!isSupported && !staysInShard(exec, request)) {
+        return notAcrossShards();
+      }
+      Route route = new HomeSelection(facts, origin).route(exec, request, transaction);
+      // A local home would use the commit protocol, which cannot run all of these commands.
+      return !isSupported
+              && route instanceof Route.Coordinate(var _, Route.Local local)
+              && local != null
+          ? WATCHED_KEYS_CHANGED
+          : route;
     }
     return (facts.shards().size() > 1 && transaction.queues(CrossShardRules::needsAllShards))
         ? notAcrossShards()
@@ -70,7 +78,7 @@ record ExecPlacement(Transaction transaction, int slot, ClusterFacts facts, Orig
   private boolean needsCoordinator() {
     if (slot == KeySlot.SEVERAL
         || transaction.hasRemoteWatches()
-        || (origin.alwaysForwards() && transaction.watchedShard() != NO_SHARD)
+        || (transaction.watchedShard() != NO_SHARD && !isWatchedShardLocal())
         || (facts.shards().size() > 1
             ? CrossShardRules.reservesAllShards(transaction)
             : CrossShardRules.isRefusedByOneShard(transaction))) {
@@ -81,6 +89,11 @@ record ExecPlacement(Transaction transaction, int slot, ClusterFacts facts, Orig
         && (watchesOtherThan(shard)
             || (origin.primary(shard) == null
                 && (firstSessionCommand() != null || publishesHere())));
+  }
+
+  private boolean isWatchedShardLocal() {
+    ShardFacts shard = facts.shard(transaction.watchedShard());
+    return shard != null && origin.primary(shard) != null;
   }
 
   /// A message that waits at another node's primary is lost if that fails, although the client may

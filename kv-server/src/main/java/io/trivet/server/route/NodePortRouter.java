@@ -12,6 +12,7 @@ import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.value.Bytes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +32,12 @@ final class NodePortRouter {
   /// The layout at the client's last WATCH.
   private int watchLayout;
 
+  private PlacementRules watchRules;
+
   NodePortRouter(Session session, LocalShards members, InFlight inFlight) {
     this.session = session;
     this.cluster = Objects.requireNonNull(members.own().server().cluster());
+    this.watchRules = cluster.facts().rules();
     this.origin = new ClientOrigin(session, members, inFlight, written, new ReadyKeys());
     this.order = new PipelineOrder(session, inFlight, members.own().server().config());
   }
@@ -97,13 +101,18 @@ final class NodePortRouter {
     return route;
   }
 
-  /// After a split, a watched key may be in another shard.
+  /// A key that a rule has moved has unrelated versions. After a split, a session on another node
+  /// may no longer see the keys that it watches.
   private void checkWatches(Transaction transaction, ClusterFacts facts) {
-    if (watchLayout != facts.layout()
-        && (origin.watchedShard() != ClusterAccess.NO_SHARD || transaction.hasRemoteWatches())) {
+    PlacementRules rules = facts.rules();
+    if ((watchLayout != facts.layout() && origin.watchedShard() != ClusterAccess.NO_SHARD)
+        || (rules.id() != watchRules.id()
+            && !transaction.watched().stream()
+                .allMatch(each -> rules.keepsSlot(each.key(), watchRules)))) {
       transaction.loseWatch();
     }
     watchLayout = facts.layout();
+    watchRules = rules;
   }
 
   /// See [Router#reroute].

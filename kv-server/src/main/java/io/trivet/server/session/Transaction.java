@@ -256,7 +256,13 @@ public final class Transaction {
     isWatchLost |= !watched.isEmpty();
   }
 
-  /// The same for keys that another node watches.
+  /// Replaces [#endTenure] where EXEC can take the watches to the next primary (ADR 0145).
+  public void detachWatches() {
+    hasRemoteWatches |= !watched.isEmpty();
+    isWatchLost |= watched.stream().anyMatch(each -> each.epoch() == 0);
+  }
+
+  /// The watched keys count as changed.
   public void loseWatch() {
     isWatchLost = true;
   }

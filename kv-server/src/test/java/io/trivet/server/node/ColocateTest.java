@@ -2,6 +2,7 @@ package io.trivet.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.FirstMap;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -123,6 +125,85 @@ final class ColocateTest {
       }
       assertThat(scanned).hasSize(2 * KEYS);
     }
+  }
+
+  /// The three tags are in different shards, so the client has local and remote watches (ADR 0145).
+  @ParameterizedTest
+  @ValueSource(strings = {"appendfsync everysec", "persistence none"})
+  void watchesSurviveANewEpochUnlessTheirKeysChange(String persistence) throws Exception {
+    create(2, persistence);
+    for (String tag : List.of("{a}", "{b}", "{c}")) {
+      Executable changeRules = () -> run("CLUSTER COLOCATE ADD rule-" + tag.charAt(1));
+      for (Executable event : List.of(changeRules, () -> failOver(tag))) {
+        run("SET %spresent 1; SET %<swritten 1".formatted(tag));
+        assertThat(commitsAfter(event, tag + "present", tag + "missing")).containsOnly(true);
+      }
+      run("SET %swritten 1".formatted(tag));
+      Executable writes =
+          () -> {
+            run("SET %swritten 1; SET %<smissing 1; DEL %<smissing".formatted(tag));
+            failOver(tag);
+          };
+      assertThat(commitsAfter(writes, tag + "written", tag + "missing")).containsOnly(false);
+    }
+  }
+
+  @Test
+  void aWatchFailsWhereADeletionHasLeftNoTrace() throws Exception {
+    create(2);
+    Executable move = () -> run("SET app:1 1; DEL app:1; CLUSTER COLOCATE ADD app:");
+    assertThat(commitsAfter(move, "app:1")).containsOnly(false);
+
+    run("MSET a 1 b 1 c 1");
+    Executable moveAndReturn =
+        () ->
+            run("CLUSTER COLOCATE REMOVE app:; SET app:1 1; DEL app:1; CLUSTER COLOCATE ADD app:");
+    assertThat(commitsAfter(moveAndReturn, "app:1")).containsOnly(false);
+  }
+
+  /// The client may have read a write that the next primary lacks.
+  @Test
+  void aWatchFailsInAFailoverThatMayLoseWrites() throws Exception {
+    create(2);
+    assertThat(ask("CONFIG SET write-policy primary")).isEqualTo("OK");
+    RunningServer.await(() -> ask("INFO replication").contains("write_policy:primary"));
+    run("SET b 1");
+
+    assertThat(commitsAfter(() -> failOver("b"), "b")).containsOnly(false);
+  }
+
+  /// Watches each key on its own connection to each node; returns whether their EXECs run.
+  private List<Boolean> commitsAfter(Executable event, String... keys) throws IOException {
+    List<RedisTalk> watchers = new ArrayList<>();
+    try {
+      for (int node : cluster.started()) {
+        for (String key : keys) {
+          watchers.add(cluster.node(node).talk());
+          run(watchers.getLast(), "WATCH %s; MULTI; EXISTS %<s".formatted(key));
+        }
+      }
+      assertDoesNotThrow(event);
+      return watchers.stream()
+          .map(each -> run(each, "EXEC").getFirst().matches("\\[[01]]"))
+          .toList();
+    } finally {
+      for (RedisTalk each : watchers) {
+        each.close();
+      }
+    }
+  }
+
+  private void failOver(String key) throws IOException {
+    RunningServer.await(this::hasAllCopies);
+    String before = ask("CLUSTER SLOTS");
+    RunningServer.await(() -> {
+      try (RedisTalk standby = copyOfStandardSlot(key, 1)) {
+        return standby.ask("CLUSTER", "FAILOVER").equals("OK");
+      } catch (IOException | IndexOutOfBoundsException notListedYet) {
+        return false;
+      }
+    });
+    RunningServer.await(() -> !ask("CLUSTER SLOTS").equals(before) && hasAllCopies());
   }
 
   @Test
@@ -380,8 +461,21 @@ final class ColocateTest {
     RunningServer.await(() -> copies == 1 || hasAllCopies());
   }
 
+  /// WAIT already counts a standby while its admission to the in-sync set is being committed.
   private boolean hasAllCopies() {
-    return run("DEL a b c; WAIT 1 100").getLast().equals("1");
+    if (!run("DEL a b c; WAIT 1 100").getLast().equals("1")) {
+      return false;
+    }
+    for (String key : List.of("a", "b", "c")) {
+      try (RedisTalk primary = primaryOfStandardSlot(key)) {
+        if (!primary.ask("INFO", "replication").matches("(?s).*\\bin_sync:\\w+,.*")) {
+          return false;
+        }
+      } catch (IOException failingOver) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private void restartAll(String... directives) throws Exception {

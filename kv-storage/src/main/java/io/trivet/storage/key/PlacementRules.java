@@ -104,6 +104,12 @@ public final class PlacementRules {
     return new PlacementRules(Math.max(version, INITIAL_VERSION) + 1, newPatterns);
   }
 
+  /// Whether these rules directly follow others, and leave a key in its slot.
+  public boolean keepsSlot(Bytes key, PlacementRules previous) {
+    return version == Math.max(previous.version, INITIAL_VERSION) + 1
+        && slotOf(key) == previous.slotOf(key);
+  }
+
   /// Reads what [#toString] wrote.
   ///
   /// @throws IllegalArgumentException if it did not

@@ -70,6 +70,7 @@ public final class Keyspace {
   private volatile EncodingLimits limits = EncodingLimits.defaults();
   private volatile EncodingLimits olderLimits = limits.with(0, limits.pages());
   private volatile int epoch = 1;
+  private volatile ObservedHistory history = ObservedHistory.NONE;
   private volatile long flushedSequence;
   private volatile int eventClasses;
   private volatile @Nullable ChangeListener changeListener;
@@ -152,6 +153,15 @@ public final class Keyspace {
 
   public int epoch() {
     return epoch;
+  }
+
+  /// Sets the history before the present epoch.
+  public void history(ObservedHistory observed) {
+    history = observed;
+  }
+
+  public ObservedHistory history() {
+    return history;
   }
 
   /// The limits up to which collections stay packed.

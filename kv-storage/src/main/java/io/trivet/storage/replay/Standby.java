@@ -4,6 +4,8 @@ import io.trivet.storage.Invariant;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.cold.ReadRoom;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.ObservedHistory;
+import io.trivet.storage.log.EpochTable;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
@@ -11,6 +13,9 @@ import io.trivet.storage.store.StoreException;
 import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
@@ -44,6 +49,7 @@ public final class Standby {
   private final long wholeSequence;
   private final Runnable onProgress;
   private volatile long appliedAtRest;
+  private volatile long observedFromSequence;
   private volatile boolean isPrimary;
   private volatile @Nullable StandbyApplier applier;
 
@@ -70,6 +76,7 @@ public final class Standby {
     this.wholeSequence = Math.max(recovery.storedSequence(), log.consistentFromSequence());
     this.onProgress = onProgress;
     this.appliedAtRest = log.appendedSequence();
+    this.observedFromSequence = Math.max(wholeSequence, log.appendedSequence());
   }
 
   /// True if this node may change its keyspace by itself.
@@ -134,6 +141,12 @@ public final class Standby {
 
   /// The node may change its keyspace, in an epoch that has begun.
   public void promoted() {
+    List<EpochTable.Entry> epochs = log.epochs().entries();
+    Map<Integer, Long> ends = new HashMap<>();
+    for (int i = 1; i < epochs.size(); i++) {
+      ends.put(epochs.get(i - 1).epoch(), epochs.get(i).startSequence());
+    }
+    keyspace.history(new ObservedHistory(observedFromSequence, ends));
     appliedAtRest = EVERYTHING;
     isPrimary = true;
   }
@@ -169,6 +182,7 @@ public final class Standby {
     if (applied <= sequence) {
       return log.truncateAfter(sequence);
     }
+    observedFromSequence = sequence; // the keys are read again, without their tombstones
     String cut = takeBack(sequence, applied, manifest, giveUp.get(), room);
     if (current == null) {
       appliedAtRest = sequence;

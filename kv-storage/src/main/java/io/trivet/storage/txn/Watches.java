@@ -41,7 +41,10 @@ public final class Watches {
         || switch (since(txn, entry, sequence)) {
           case UNCHANGED -> false;
           case CHANGED -> true;
-          case UNKNOWN -> txn.space() != space || entry.deletedVersion() > sequence;
+          case UNKNOWN ->
+              txn.space() != space
+                  || entry.deletedVersion() > sequence
+                  || entry.table().space().assignedSequence() > sequence;
         };
   }
 

@@ -231,6 +231,7 @@ public final class Deletions {
     Pool pool = source.pool(random, nowMs);
     int delayed = 0;
     boolean hasEvicted = false;
+    boolean hasDelayed = false;
     for (int i = 0; i < KEYS_AT_ONCE; i++) {
       Outcome outcome =
           log.hasRoom(KeyDeleter.FRAME_BYTES)
@@ -241,8 +242,9 @@ public final class Deletions {
         return outcome;
       }
       hasEvicted |= outcome == Outcome.EVICTED;
+      hasDelayed |= outcome == Outcome.DELAYED;
     }
-    return hasEvicted ? Outcome.EVICTED : Outcome.SKIPPED;
+    return hasEvicted ? Outcome.EVICTED : hasDelayed ? Outcome.DELAYED : Outcome.SKIPPED;
   }
 
   /// Divides a large excess among the threads, if plain sampling is all that it needs.

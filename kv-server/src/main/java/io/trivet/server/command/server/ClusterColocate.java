@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// CLUSTER COLOCATE, which Redis does not have: lists, adds and removes placement rules (ADR 0131).
 final class ClusterColocate {
-  /// For the first primary to serve under a committed change.
+  /// For all shards to serve under a committed change.
   private static final long ANNOUNCED_WITHIN_NS = TimeUnit.SECONDS.toNanos(30);
 
   enum Action {
@@ -64,7 +64,7 @@ final class ClusterColocate {
     }
     RunningShard home = primaries.getFirst();
     Announcement announcement =
-        new Announcement(cluster, session.server().clock(), home.loop(), target, answer);
+        new Announcement(cluster, session.server().clock(), home.loop(), facts, target, answer);
     home.ruleChanger().change(facts.rules(), target, announcement::ended);
     return null;
   }
@@ -87,12 +87,13 @@ final class ClusterColocate {
     return Reply.bulks(facts.rules().patterns().stream().map(Bytes::utf8).toList());
   }
 
-  /// Answers once this node routes by the new rules. The change ends its coordinator's epoch, so
+  /// Answers once all shards serve under the new rules. The change ends its coordinator's epoch, so
   /// the coordinator itself may not know the outcome.
   private record Announcement(
       ClusterAccess cluster,
       Clock clock,
       ScheduledExecutorService loop,
+      ClusterFacts before,
       PlacementRules target,
       Answer answer) {
     void ended(Reply outcome) {
@@ -107,12 +108,19 @@ final class ClusterColocate {
       ClusterFacts facts = cluster.facts();
       long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - clock.monotonicNs());
       boolean isAnnounced = facts.rules().equals(target);
-      boolean isServed = facts.shards().stream().allMatch(ShardFacts::isServed);
+      boolean isServed = facts.shards().stream().allMatch(this::hasResumed);
       if (leftMs > 0 && facts.rules().id() <= target.id() && !(isAnnounced && isServed)) {
         cluster.await(facts, leftMs, loop, () -> await(deadlineNs));
       } else {
-        answer.give(isAnnounced ? patternsOf(facts) : Reply.error(ErrorText.RULES_IN_DOUBT));
+        ErrorText error = isAnnounced ? ErrorText.RULES_NOT_SERVED : ErrorText.RULES_IN_DOUBT;
+        answer.give(isAnnounced && isServed ? patternsOf(facts) : Reply.error(error));
       }
+    }
+
+    /// A shard counts as served while it still applies the change, so its epoch must be new too.
+    private boolean hasResumed(ShardFacts shard) {
+      ShardFacts former = before.shard(shard.number());
+      return shard.isServed() && (former == null || shard.epoch() > former.epoch());
     }
   }
 }

@@ -63,7 +63,14 @@ public final class AutomaticRules {
     String[] own = prefix.split(":", 0);
     String[] other = pattern.split(":", 0);
     return IntStream.range(0, Math.min(own.length, other.length))
-        .allMatch(i -> own[i].equals(other[i]) || own[i].equals("*") || other[i].contains("*"));
+        .allMatch(i -> own[i].equals("*") || mayMatch(own[i], other[i]));
+  }
+
+  private static boolean mayMatch(String segment, String pattern) {
+    int wildcard = pattern.indexOf('*');
+    return wildcard < 0
+        ? segment.equals(pattern)
+        : segment.startsWith(pattern.substring(0, wildcard));
   }
 
   /// This pattern is not to be chosen again.

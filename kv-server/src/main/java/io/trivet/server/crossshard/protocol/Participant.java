@@ -61,7 +61,7 @@ final class Participant {
       return new Refusal.Unavailable(context.shard());
     }
     for (Watch watch : request.watches()) {
-      if (watch.epoch() != context.environment.epoch()) {
+      if (watch.epoch() == 0) {
         return new Outcome.WatchFailed();
       }
     }

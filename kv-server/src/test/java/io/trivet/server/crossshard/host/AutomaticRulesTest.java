@@ -25,9 +25,10 @@ final class AutomaticRulesTest {
   @Test
   void itNeitherUndoesARemovalNorOverridesARule() {
     automatic.follow(PlacementRules.parse("2,a:,bq:*:"));
-    automatic.follow(PlacementRules.parse("3,app:jobs:*:,bq:*:"));
+    automatic.follow(PlacementRules.parse("3,app:jobs:*:,bq:*:,tenant*:"));
 
-    assertThat(automatic.choose(frequent("a:", "bq:", "app:*:", "c:"), 0)).isEqualTo("c:");
+    assertThat(automatic.choose(frequent("a:", "bq:", "app:*:", "tenant-x:", "c:"), 0))
+        .isEqualTo("c:");
   }
 
   private static List<KeyPrefixes.Count> frequent(String... prefixes) {

@@ -215,7 +215,7 @@ final class ShardTransactionsTest {
   }
 
   @Test
-  void watchFailsAfterAWriteOrAFailoverEvenWithoutAStep() {
+  void watchIsCheckedByTheNextPrimaryEvenWithoutAStep() {
     SimProgram empty = script(List.of(), 0);
     List<Watch> watches = List.of(single(2, read(8)).watch());
     assertThat(run(empty.watching(watches)).outcome).isEqualTo(COMPLETED);
@@ -226,6 +226,8 @@ final class ShardTransactionsTest {
 
     watches = List.of(single(2, read(8)).watch());
     crash(2, 0);
+    assertThat(run(empty.watching(watches)).outcome).isEqualTo(COMPLETED);
+    single(2, append(8, 3));
     assertThat(run(empty.watching(watches)).outcome).isEqualTo(new Outcome.WatchFailed());
   }
 

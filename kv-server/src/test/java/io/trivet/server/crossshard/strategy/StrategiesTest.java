@@ -174,9 +174,9 @@ final class StrategiesTest {
   }
 
   @Test
-  void aWatchFailsAfterItsShardHasFailedOver() {
-    Watch watch = cluster.watch(0, "{a}");
-    cluster.failOver(3);
+  void aWatchFailsIfItsShardDoesNotKnowItsEpoch() {
+    Watch seen = cluster.watch(0, "{a}");
+    Watch watch = new Watch(0, seen.key(), seen.epoch() + 1, seen.state());
 
     assertThat(cluster.exec(1, List.of(watch), "SET {b} 1").text()).isEqualTo("*-1");
     assertThat(cluster.contents()).isEmpty();
