@@ -466,6 +466,9 @@ public final class Evictor implements ReadRoom {
     settle(
         isStuck,
         wait -> !wait.isPatient() || stuckMs >= READ_PATIENCE_MS || keyspace.dirtyEntries() == 0);
+    if (keyspace.isVolatile() && policy.deletes()) {
+      isFull = false; // this copy deletes keys as soon as it is promoted
+    }
     return count >= ENTRIES_AT_ONCE;
   }
 

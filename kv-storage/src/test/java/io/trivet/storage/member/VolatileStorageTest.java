@@ -1,5 +1,7 @@
 package io.trivet.storage.member;
 
+import io.trivet.storage.upkeep.EvictionPolicy;
+import io.trivet.storage.upkeep.HousekeepingOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -150,6 +152,25 @@ final class VolatileStorageTest {
     assertThat(primary.evictor().isFull()).as("a write waits for the memory").isFalse();
     reclaim();
     assertThat(primary.keyspaceBytes()).isZero();
+  }
+
+  /// The first write after a promotion can come before the next turn of housekeeping.
+  @Test
+  void anEvictingCopyIsNotFullWhenItIsPromoted() throws IOException {
+    fill(1_000);
+    primary
+        .evictor()
+        .options(
+            HousekeepingOptions.defaults()
+                .withMaxMemoryBytes(primary.keyspaceBytes() / 2)
+                .withPolicy(EvictionPolicy.ALLKEYS_LRU));
+    primary.log().flush();
+    primary.applier();
+    steps.keepHouse();
+    primary.beginEpoch(2);
+
+    assertThat(primary.keyspace().size(0)).isEqualTo(1_000);
+    assertThat(primary.evictor().isFull()).isFalse();
   }
 
   @Test
