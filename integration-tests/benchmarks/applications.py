@@ -95,7 +95,7 @@ def measure(section, name, servers, checkpointed):
         call(checkpointed.port, "save")
     section.settle(servers)
     turns = {server: [] for server in servers}
-    for number in range(section.scaled(1, 0) + section.rounds):  # the first warms up the JVM and fills the caches
+    for number in range(section.scaled(2, 0) + section.rounds):  # two warm up the JVM and fill the caches
         first = number % len(servers)
         for server in servers[first:] + servers[:first]:
             turns[server].append(turn(section, server, server is checkpointed, *options, "--seed", number))

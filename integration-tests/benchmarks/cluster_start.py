@@ -1,7 +1,7 @@
 """The section that measures the start of a cluster, and its cost while idle."""
 import time
 
-from harness import KV, comparison, cpu_seconds, info, resident_bytes, table, wait_for_standbys
+from harness import KV, WAIT_SECONDS, comparison, cpu_seconds, info, resident_bytes, table, wait_for_standbys
 
 MEASURES = {"First start until all slots are served": "{:.1f} s", "Idle CPU of all nodes, of one core": "{:.1%}",
             "Idle memory of the largest node": "{:.0f} MB"}
@@ -10,7 +10,7 @@ MEASURES = {"First start until all slots are served": "{:.1f} s", "Idle CPU of a
 def start(section, kv, shards):
     """Returns the seconds that it took, the directory and the base port."""
     began = time.monotonic()
-    directory, port = section.local("cluster", "--shards", shards, kv=kv)
+    directory, port = section.local("cluster", "--shards", shards, "--wait", WAIT_SECONDS, kv=kv)
     return time.monotonic() - began, directory, port
 
 

@@ -26,7 +26,7 @@ def multi_key(is_atomic, command, pipeline):
 def transaction(workload, clients):
     def load(port, requests):
         row = bench(port, "--workload", HERE / "workloads" / f"{workload}.txt", "-c", clients, "-P", COMMANDS_PER_EXEC, "-r", KEYS,
-                    "-n", COMMANDS_PER_EXEC * requests, "--warmup", "0s")[0]
+                    "-n", COMMANDS_PER_EXEC * requests, "--warmup", "2s")[0]
         return float(row["ops_per_second"]) / COMMANDS_PER_EXEC
 
     return load

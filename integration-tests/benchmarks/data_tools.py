@@ -16,5 +16,5 @@ def backup(section):
     keys = 500_000
     output = run(HERE / "backup-speed", free_ports(0), 1, keys)
     during, without = find(r"all seconds: p99 (\d+) us .* backup, (\d+) us .* without: \d", output)
-    method = f"p99 latency at half load during one backup of {keys:,} keys with 1 KB values:"
+    method = f"p99 latency at half load during one backup of {keys:,} keys with 1 KB values, which is suspended in every other turn of 5 s:"
     return table(method, ["With the backup", "Without"], [[f"{int(us) / 1000:.1f} ms" for us in (during, without)]])

@@ -10,7 +10,7 @@ from harness import KV, MB, Failure, call, comparison, find, table, wait_until
 from transfers import fill
 
 COLD_VALUE_BYTES = 10_000
-QUIET_SECONDS = 0.2
+QUIET_SECONDS = 2
 
 
 def io_counter(server, counter):

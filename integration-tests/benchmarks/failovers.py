@@ -54,7 +54,7 @@ def failover(section):
         rows.append([f"Write outage after {name} of a node", f"`kv {' '.join(drill)}`", f"median {median} ms, longest {longest} ms"])
     if not section.is_short:
         rows.append(resync(directory, port, 1_000_000))
-    return table("A cluster of three shards. No acknowledged write was lost in the drills.", ["Measurement", "Method", "Result"], rows)
+    return table("A new cluster of three shards. No acknowledged write was lost in the drills.", ["Measurement", "Method", "Result"], rows)
 
 
 def resync(directory, port, keys):

@@ -19,6 +19,7 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 KV = os.environ.get("KV", str(ROOT / "kv"))
 WAIT_SECONDS = 120
+COMMAND_SECONDS = 1_800
 SHARD_PORTS = 16
 IDLE_CORES = 0.25
 MB = 1_000_000
@@ -56,7 +57,7 @@ def run(*command, env=None, exit_codes=(0,)):
     with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                           text=True, start_new_session=True, env={**os.environ, **(env or {})}) as process:
         try:
-            output, errors = process.communicate()
+            output, errors = process.communicate(timeout=COMMAND_SECONDS)
         except BaseException:
             os.killpg(process.pid, signal.SIGTERM)
             raise
@@ -178,6 +179,7 @@ class Section(contextlib.ExitStack):
         self.is_short = is_short
         self.rounds = self.size(3, 1)
         self.logs = logs
+        self.warmed_up = set()
         self.directory = self.enter_context(tempfile.TemporaryDirectory(prefix="trivet-benchmark-"))
         if logs:
             self.callback(self.keep_logs)
@@ -230,9 +232,12 @@ class Section(contextlib.ExitStack):
         return directory, port
 
     def compare(self, a, b, *load):
-        """The ratios of kv bench --compare, by measure."""
+        """The ratios of kv bench --compare, by measure. A load first runs for ten seconds on `a`."""
+        if not self.is_short and (a, load) not in self.warmed_up:
+            self.warmed_up.add((a, load))
+            bench(a, "--warmup", "0s", "--duration", "10s", *load)
         rows = bench(a, "--compare", b, "--rounds", self.rounds, "--warmup", self.size("2s", "0s"),
-                     "--duration", self.size("300ms", "50ms"), *load)
+                     "--duration", self.size("1s", "50ms"), *load)
         return {row["measure"]: spread(*(float(row["ratio_" + part]) for part in ("median", "min", "max")))
                 for row in rows if row["ratio_median"]}
 

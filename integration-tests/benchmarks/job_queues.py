@@ -1,4 +1,4 @@
-"""The section that measures job queues on three shards, against a hash tag and against one shard."""
+"""The section that measures job queues on three shards, against a hash tag, one shard and Valkey."""
 import re
 
 from harness import HERE, KV, Cluster, Failure, call, comparison, run, table, timed
@@ -14,9 +14,10 @@ CUSTOM = ("node", "jobs.js", "shop")
 SIDEKIQ = ("ruby", "jobs.rb")
 
 
-def jobs_per_second(cluster, load, jobs):
+def jobs_per_second(target, load, jobs):
+    """The target is a cluster or one server."""
     interpreter, program, *options = load
-    ports = [cluster.nodes[name].port for name in ("n1", "n2")]
+    ports = [target.nodes[name].port for name in ("n1", "n2")] if isinstance(target, Cluster) else 2 * [target.port]
     call(ports[0], "flushall")
     with timed(f"{jobs} jobs of {' '.join(load)}"):
         return float(run(CLIENTS / "run", interpreter, program, *ports, jobs, *options))
@@ -50,4 +51,5 @@ def job_queues(section):
     rows.append([f"BullMQ, custom prefix, no rule ({ADVICE_JOBS} jobs)", "A hash tag", *compare((three, CUSTOM), (three, TAGGED), ADVICE_JOBS)])
     pattern = follow_advice(three)
     rows.append([f"BullMQ, custom prefix, with `kv doctor`'s rule `{pattern}`", "A hash tag", *compare((three, CUSTOM), (three, TAGGED))])
+    rows.append(["BullMQ", f"One {section.valkey()}", *compare((three, UNTAGGED), (section.peer(section.valkey()), UNTAGGED))])
     return table(f"{jobs:,} jobs per turn, in {section.rounds} rounds:", ["Library", "Baseline", "Three shards, no hash tag", "The baseline", "Ratio"], rows)

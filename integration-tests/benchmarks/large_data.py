@@ -15,6 +15,7 @@ def restart(section):
     rows = []
     for name, server, fill in zip(["Trivet", *section.peers], servers, fills):
         grown = int(fill["resident_after_bytes"]) - int(fill["resident_before_bytes"])
+        section.settle(servers)
         times = sorted(restart_seconds(server, keys) for _ in range(section.rounds))
         rows.append([name, f"{times[0]:.1f} to {times[-1]:.1f} s", f"{grown / keys:.0f} bytes"])
     method = (f"{keys:,} keys with 100-byte values, killed while idle, in {section.rounds} starts until the first read."
@@ -39,6 +40,7 @@ def larger_than_memory(section):
     limit = max(int(info(in_memory.port, "used_memory")) // 20, 8 << 20)
     small = section.trivet("--maxmemory", limit)
     populate(small.port, keys)
+    section.settle([small, in_memory])
     load = "-d 100 --distribution zipf:0.99 --mix get=95,set=5"
     ratios = section.compare(small.port, in_memory.port, "-r", keys, *load.split())
     method = (f"{keys:,} keys and `maxmemory` {limit / 1e6:.0f} MB, a twentieth of what they need, against Trivet"

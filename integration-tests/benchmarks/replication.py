@@ -1,7 +1,7 @@
 """The section that compares replicated writes with a peer that waits for its replica."""
 import statistics
 
-from harness import KV, bench, info, run, spread, table, wait_until
+from harness import KV, bench, call, info, run, spread, table, wait_until
 
 
 def replication(section):
@@ -17,10 +17,12 @@ def replication(section):
 
     def rate(target, pipeline, duration=section.size("1s", "100ms")):
         options = ["--command", "set", "-P", pipeline, "--warmup", section.size("500ms", "0s"), "--duration", duration]
+        call(primary, "save")  # or its checkpoint would fall into a peer's turn
         return float(bench(*target, *options)[-1]["ops_per_second"])
 
     if not section.is_short:
-        rate(targets[0], 1, "10s")  # warms up both JVMs
+        for pipeline in (16, 1):
+            rate(targets[0], pipeline, "15s")  # warms up both JVMs
     rows = []
     for name, pipeline in [("SET", 1), ("SET, pipeline 16", 16)][:section.size(None, 1)]:
         rounds = [[rate(target, pipeline) for target in targets] for _ in range(section.rounds)]

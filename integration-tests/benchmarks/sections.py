@@ -48,7 +48,7 @@ SECTIONS = {
     "forwarding": Entry(forwarding.forwarding),
     "forward-ordering": Entry(forwarding.strict),
     "cross-shard": Entry(cross_shard.cross_shard),
-    "job-queues": Entry(job_queues.job_queues),
+    "job-queues": Entry(job_queues.job_queues, VALKEY),
     "move-pause": Entry(pauses.move),
     "split-pause": Entry(pauses.split),
     "move-time": Entry(transfers.move_time, VALKEY),

@@ -50,7 +50,7 @@ def scripts(section):
         call(server.port, "function", "load", f"#!lua name=scripts\nredis.register_function('count', function(KEYS) {SCRIPT} end)")
     rows = []
     for command, script in [("EVAL", SCRIPT), ("EVALSHA", sha), ("FCALL", "count")]:
-        load = ["-P", 16, "-r", section.size(100_000, 1_000), "--populate", "--populate-command", "incr", "--command", f"{command} {script} 1 n:{{key}}"]
+        load = ["-P", 16, "-r", section.size(100_000, 1_000), "--populate", "--populate-command", "incr", "--command", f"{command} {script} 1 {{key}}"]
         by_peer = [section.compare(trivet.port, peer.port, *load) for peer in peers]
         rows.append([command, *(ratios.get(measure, "-") for ratios in by_peer for measure in ("throughput", "server CPU"))])
     return table(f"Each script calls INCR once, with pipeline 16, in {section.rounds} rounds:", ["Command", *columns(section.peers)], rows)

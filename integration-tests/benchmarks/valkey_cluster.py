@@ -43,6 +43,8 @@ def primary_ports(servers):
 def cluster_turn(section, servers, command, pipeline, turn_seconds):
     """Operations per second and microseconds of CPU per operation."""
     ports = primary_ports(servers)
+    if command == "GET" and "trivet" in call(servers[0].port, "info", "server"):
+        Build(servers).checkpoint()  # of the SETs before it
 
     def counts():
         return (sum(cpu_seconds(server.process.pid) for server in servers), time.monotonic(),
@@ -50,7 +52,8 @@ def cluster_turn(section, servers, command, pipeline, turn_seconds):
 
     load = ["redis-benchmark", "--cluster", "-p", ports[0], "-t", command, "-P", pipeline, "-c", 50, "-d", 64, "-r", 100_000, "-n", 2_000_000_000, "-q"]
     log = Path(section.directory, "redis-benchmark.log")
-    with log.open("w") as output, subprocess.Popen(list(map(str, load)), stdin=subprocess.DEVNULL, stdout=output, stderr=output) as process:
+    with log.open("w") as output, subprocess.Popen(list(map(str, load)), stdin=subprocess.DEVNULL, stdout=output, stderr=output,
+                                                   start_new_session=True) as process:
         try:
             time.sleep(section.size(1, 0.3))
             before = counts()
