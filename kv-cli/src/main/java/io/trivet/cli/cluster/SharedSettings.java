@@ -19,7 +19,7 @@ final class SharedSettings {
       List.of("no", "everysec", "always", "primary", "in-sync");
 
   /// The default prefixes of arq, Bee-Queue, Bull and BullMQ, Celery, Dramatiq, Resque and RQ.
-  private static final PlacementRules DEFAULT_RULES =
+  static final PlacementRules DEFAULT_RULES =
       PlacementRules.initial(
           List.of("arq:", "bq:*:", "bull:*:", "celery$", "dramatiq", "resque:", "rq:", "unacked"));
 
