@@ -1,7 +1,5 @@
 package io.trivet.storage.member;
 
-import io.trivet.storage.upkeep.EvictionPolicy;
-import io.trivet.storage.upkeep.HousekeepingOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,6 +24,8 @@ import io.trivet.storage.txn.KeyspaceModel;
 import io.trivet.storage.txn.ListEditor;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
+import io.trivet.storage.upkeep.EvictionPolicy;
+import io.trivet.storage.upkeep.HousekeepingOptions;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
