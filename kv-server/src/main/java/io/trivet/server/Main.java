@@ -62,6 +62,8 @@ public final class Main {
     try {
       Server server = start(source, console);
       running.set(server);
+      // Redis's words, for which Testcontainers and other tools wait.
+      LoggerFactory.getLogger(Main.class).info("Ready to accept connections");
       server.awaitStop();
       if (server.isRemoved() && "yes".equals(System.getenv(IDLE_IF_REMOVED))) {
         idle();

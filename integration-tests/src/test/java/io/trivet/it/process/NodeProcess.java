@@ -86,7 +86,12 @@ public final class NodeProcess implements AutoCloseable {
   /// Starts a node with the default action for SIGINT, as in a terminal's foreground. A background
   /// job of a shell ignores that signal, and so would every process that its tests start.
   public static NodeProcess startInterruptible(Path folder) {
-    List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
+    return startThrough(List.of("env", "--default-signal=INT"), folder);
+  }
+
+  /// Starts a node through a program that executes its arguments.
+  public static NodeProcess startThrough(List<String> wrapper, Path folder) {
+    List<String> command = new ArrayList<>(wrapper);
     command.addAll(command(HEAP_MB));
     NodeProcess node = new NodeProcess(on(folder, command));
     node.restart();

@@ -3,6 +3,7 @@ package io.trivet.storage.member;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.platform.SystemCalls;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreFile;
 import java.io.IOException;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
 ///  DIR/image-*/     copies of the checkpoint for other nodes, and snapshots, of this process only
 /// ```
 ///
-/// Nobody but the owner may look into it: it holds all data in the clear.
+/// Only the server's user may read its contents, which are not encrypted.
 ///
 /// Threads: one.
 public final class DataDirectory implements Folders, ImagePlace {
@@ -55,7 +56,7 @@ public final class DataDirectory implements Folders, ImagePlace {
   ///
   /// @throws io.trivet.storage.disk.DirectoryLockedException if somebody else has it
   /// @param listener hears if others had rights on it
-  /// @throws StoreException if this process may not use it, or others may
+  /// @throws StoreException if this process may not use it
   static DataDirectory open(Path path, StorageListener listener) throws IOException {
     Path full = path.toAbsolutePath().normalize();
     try {
@@ -213,23 +214,28 @@ public final class DataDirectory implements Folders, ImagePlace {
       return;
     }
     Set<PosixFilePermission> found = Files.getPosixFilePermissions(path);
-    if (isNew || !OWNER_ONLY.containsAll(found)) {
-      close(path, found);
+    if (!isNew && OWNER_ONLY.containsAll(found)) {
+      return;
     }
-    if (!isNew && !OWNER_ONLY.containsAll(found)) {
+    try {
+      Files.setPosixFilePermissions(path, OWNER_ONLY);
+    } catch (FileSystemException notOwner) {
+      restrictContents(path);
+      return;
+    }
+    if (!isNew) {
       listener.directoryClosed(PosixFilePermissions.toString(found));
     }
   }
 
-  /// Takes others' rights away; only the owner of a directory can.
-  private static void close(Path path, Set<PosixFilePermission> found) throws IOException {
-    try {
-      Files.setPosixFilePermissions(path, OWNER_ONLY);
-    } catch (FileSystemException e) {
-      throw new StoreException(
-          "data directory %s is open to others (%s) and this process does not own it: chmod 700 it"
-              .formatted(path, PosixFilePermissions.toString(found)),
-          e);
+  /// The root of a volume may belong to another user, as with Kubernetes' `fsGroup`. The data in it
+  /// must still be this user's.
+  private static void restrictContents(Path path) throws IOException {
+    SystemCalls.createPrivateFiles();
+    for (Path directory : List.of(wal(path), checkpoint(path), incoming(path))) {
+      if (Files.exists(directory)) {
+        Files.setPosixFilePermissions(directory, OWNER_ONLY);
+      }
     }
   }
 }

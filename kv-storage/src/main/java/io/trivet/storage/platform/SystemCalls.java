@@ -24,6 +24,7 @@ public final class SystemCalls {
   public static final int CALLING_THREAD = 0;
 
   private static final int PRIO_PROCESS = 0;
+  private static final int GROUP_AND_OTHERS = 0b000_111_111;
   private static final int SIGHUP = 1;
   private static final long SIG_IGN = 1;
 
@@ -47,6 +48,15 @@ public final class SystemCalls {
       var _ = (long) handle("signal", JAVA_LONG, JAVA_INT, JAVA_LONG).invokeExact(SIGHUP, SIG_IGN);
     } catch (Throwable e) {
       throw new AssertionError("signal downcall", e);
+    }
+  }
+
+  /// Makes the files that this process creates from now on accessible only to its user.
+  public static void createPrivateFiles() {
+    try {
+      var _ = (int) handle("umask", JAVA_INT, JAVA_INT).invokeExact(GROUP_AND_OTHERS);
+    } catch (Throwable e) {
+      throw new AssertionError("umask downcall", e);
     }
   }
 
