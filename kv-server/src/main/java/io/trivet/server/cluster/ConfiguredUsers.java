@@ -72,7 +72,12 @@ public final class ConfiguredUsers {
     }
     Configured own = access.configured();
     Proposal ofUsers = ofUsers(map, own);
-    return ofUsers == null ? ofPassword(map, own) : ofUsers;
+    Proposal edit = ofUsers == null ? ofPassword(map, own) : ofUsers;
+    if (edit != null || map.peerVersion() < PeerVersions.WITH_LARGE_REQUESTS) {
+      return edit;
+    }
+    ClusterMap next = UserOrigins.update(map, access.defined(), own.users());
+    return next == null ? null : new Proposal(next, () -> {});
   }
 
   /// Whether all versions between two maps were such proposals, of which each records one node.
@@ -100,6 +105,9 @@ public final class ConfiguredUsers {
         && !Configured.areSameUsers(previous, version)
         && history.isEdit(self, version, isDiskEmpty)) {
       Users users = edited(own.users(), previous);
+      for (User user : UserOrigins.createdByCommands(map, access.defined())) {
+        users = users.find(user.name()) == null ? users.with(user) : users;
+      }
       reason = obstacle(own, users, previous);
       if (reason == null) {
         return replacement(map, history.with(self, version, true), users);
@@ -144,7 +152,7 @@ public final class ConfiguredUsers {
     if (isDiskEmpty || (!own.isFile() && Configured.isOfFile(previous))) {
       return "the configuration defines no users";
     }
-    return access.isLoginRequired() && own.password().isEmpty() && users.all().isEmpty()
+    return access.isLoginRequired() && own.password().isEmpty() && users.find(User.DEFAULT) == null
         ? "without any users the cluster would ask for no password"
         : null;
   }

@@ -242,6 +242,24 @@ final class ConfiguredUsersTest {
     }
   }
 
+  @Test
+  void fromPeerVersion4AnEditRemovesOnlyUsersThatAConfigurationHasDefined() throws IOException {
+    create("a", "b");
+    ask("n2", "ACL SETUSER early");
+    map = map.nextWith(ClusterMap.PEER_VERSION, "4");
+    ask("n2", "ACL SETUSER late");
+
+    restart("n1", "a", "c");
+    assertThat(users()).isEqualTo("a c early late");
+
+    restart("n2", "a", "late"); // it has never had c
+    assertThat(users()).isEqualTo("a early late");
+
+    ask("n1", "ACL SETUSER c2");
+    restart("n1", "d");
+    assertThat(users()).isEqualTo("c2 d early");
+  }
+
   private void startWithAllChannels(String[] file) throws IOException {
     start("n1", false, file[0], file[1], "--acl-pubsub-default", "allchannels");
     settle();
