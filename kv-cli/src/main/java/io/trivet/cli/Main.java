@@ -16,12 +16,14 @@ import io.trivet.storage.disk.FileFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -64,14 +66,7 @@ public final class Main {
     if (args.length == 2 && args[0].equals(ServerCommand.NAME) && args[1].startsWith("/")) {
       System.exit(serve(args[1]));
     }
-    // Building every subcommand would delay the start of each node, and of a cluster.
-    CommandLine line =
-        commandLine(
-            switch (args.length == 0 ? "" : args[0]) {
-              case ServerCommand.NAME -> List.of(ServerCommand.class);
-              case "cluster" -> List.of(ServerCommand.class, Cluster.class);
-              default -> SUBCOMMANDS;
-            });
+    CommandLine line = commandLineFor(args);
     System.exit(line.execute(AtSigns.escape(ServerCommand.shieldValues(args))));
   }
 
@@ -93,12 +88,37 @@ public final class Main {
 
   /// The whole command with its subcommands and its way to tell errors, ready to execute.
   static CommandLine commandLine() {
-    return commandLine(SUBCOMMANDS);
+    return commandLine(_ -> true);
   }
 
-  private static CommandLine commandLine(List<Class<?>> subcommands) {
+  /// Building every subcommand takes longer than most commands do, so it builds only those that the
+  /// arguments may name.
+  static CommandLine commandLineFor(String... args) {
+    List<String> words = List.of(args);
+    Predicate<Class<?>> isNamed = type -> words.contains(type.getAnnotation(Command.class).name());
+    boolean needsAll =
+        words.stream().anyMatch(word -> word.startsWith("@"))
+            || Stream.of(Completion.class, ManPage.class, AotTraining.class).anyMatch(isNamed);
+    return needsAll ? commandLine() : commandLine(isNamed);
+  }
+
+  /// What the list of commands shows of one.
+  private static CommandSpec outline(Class<?> type) {
+    Command declared = type.getAnnotation(Command.class);
+    CommandSpec spec = CommandSpec.create().name(declared.name());
+    spec.usageMessage()
+        .header(declared.header())
+        .description(declared.description())
+        .hidden(declared.hidden());
+    return spec;
+  }
+
+  private static CommandLine commandLine(Predicate<Class<?>> isNeeded) {
     CommandLine line = new CommandLine(new Main());
-    subcommands.forEach(line::addSubcommand);
+    for (Class<?> type : SUBCOMMANDS) {
+      boolean hasAliases = type.getAnnotation(Command.class).aliases().length > 0;
+      line.addSubcommand(hasAliases || isNeeded.test(type) ? type : outline(type));
+    }
     line.setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(Main::tellUsageError)
         .setExecutionExceptionHandler(Main::tellFailure);

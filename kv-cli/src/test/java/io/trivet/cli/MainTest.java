@@ -24,6 +24,15 @@ final class MainTest {
   private final StringWriter err = new StringWriter();
 
   @Test
+  void commandsThatAreNotNamedAreListedWithoutBeingBuilt() {
+    CommandLine line = Main.commandLineFor("help", "export");
+
+    assertThat(line.getUsageMessage()).isEqualTo(Main.commandLine().getUsageMessage());
+    assertThat(line.getSubcommands().get("export").getCommandSpec().options()).isNotEmpty();
+    assertThat(line.getSubcommands().get("import").getCommandSpec().options()).isEmpty();
+  }
+
+  @Test
   void helpNamesTheSubcommandsOnStdout() {
     assertThat(run("--help")).isZero();
     assertThat(out.toString()).startsWith("Usage: kv").contains("completion");
