@@ -1,5 +1,6 @@
 package io.trivet.cli.cluster;
 
+import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.node.ServerUrl;
 import java.io.IOException;
@@ -35,9 +36,32 @@ final class ClusterAddNode implements Callable<Integer> {
   public Integer call() throws IOException {
     ClusterOptions.Arguments given = options.split(arguments, "NEW_ADDRESS ADDRESS");
     ServerUrl address = options.parse(given.others().getFirst());
-    LeaderClient cluster = new LeaderClient(options.lookout(given.address()));
+    LeaderClient cluster = connect(options.lookout(given.address()), address);
     JoiningNode joining = JoiningNode.check(cluster, address);
     String title = "add " + joining.id() + " at " + address;
     return change.run(cluster, title, List.of("ADD-NODE", joining.offer()), joining);
+  }
+
+  private static LeaderClient connect(Lookout lookout, ServerUrl added) throws IOException {
+    try {
+      return new LeaderClient(lookout);
+    } catch (IOException e) {
+      ClientPort named = lookout.ports().getFirst();
+      if (areSwapped(named, added)) {
+        throw new IOException(
+            "the new node comes first. Run: kv cluster add-node %s %s"
+                .formatted(named.address(), added),
+            e);
+      }
+      throw e;
+    }
+  }
+
+  private static boolean areSwapped(ClientPort ofCluster, ServerUrl added) {
+    try {
+      return Founder.map(ofCluster) == null && Founder.map(added.port(ofCluster.login())) != null;
+    } catch (IOException unknown) {
+      return false;
+    }
   }
 }

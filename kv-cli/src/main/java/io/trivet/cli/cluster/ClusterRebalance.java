@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /// `kv cluster rebalance`: evens out copies and primaries.
 @Command(
@@ -17,11 +19,22 @@ import picocli.CommandLine.Mixin;
     },
     footer = ChangeRun.FOOTER)
 final class ClusterRebalance implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
   @Mixin private ClusterTarget target = new ClusterTarget(new LoginOptions());
   @Mixin private ChangeRun change = new ChangeRun(System.in);
 
   @Override
   public Integer call() throws IOException {
-    return change.run(new LeaderClient(target.lookout()), "rebalance", List.of("REBALANCE"), null);
+    LeaderClient cluster = new LeaderClient(target.lookout());
+    int nodes = cluster.map().nodes().size();
+    if (cluster.map().shards().size() < nodes) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "There are fewer shards than nodes. For a primary on each node, first run: kv cluster reshard %s --shards %d"
+                  .formatted(cluster.port().address(), nodes));
+    }
+    return change.run(cluster, "rebalance", List.of("REBALANCE"), null);
   }
 }

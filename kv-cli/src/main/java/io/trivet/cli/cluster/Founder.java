@@ -103,8 +103,8 @@ record Founder(
     RespValue reply = port.call(TIMEOUT_MS, "CLUSTER", subcommand);
     if (reply instanceof RespValue.Failure(String message)) {
       throw new IOException(
-          "%s is not a cluster node: set cluster-enabled yes and a node-id; it answers '%s'"
-              .formatted(port.address(), message));
+          "%s is not a cluster node: set cluster-enabled yes and a node-id; it answers '%s'. To make a cluster of a node that has data, run kv cluster create --from %s NEW_ADDRESS..."
+              .formatted(port.address(), message, port.address()));
     }
     return reply;
   }

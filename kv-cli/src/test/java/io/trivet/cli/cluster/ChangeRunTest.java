@@ -63,8 +63,8 @@ final class ChangeRunTest {
             2 moves, 3.0 MiB to transfer.
             Done: rebalance: 2 of 2 moves, 3.0 MiB of 3.0 MiB.
             """);
-    assertThat(err)
-        .hasToString(
+    assertThat(err.toString())
+        .endsWith(
             """
             rebalance: 0 of 2 moves, 1.0 MiB of 3.0 MiB, about 3 min left
             waiting: shard 1: n3 is down, so it waits
@@ -104,6 +104,18 @@ final class ChangeRunTest {
   void wrongArgumentsSendNothing(String line) {
     assertThat(run(line + " --yes")).isEqualTo(2);
     assertThat(cluster.requests()).isEmpty();
+  }
+
+  @Test
+  void swappedAddressesAndTooFewShardsGetTheNextCommand() {
+    assertThat(run("add-node ADDRESS NEW --yes")).isOne();
+    assertThat(err.toString())
+        .contains(
+            "add-node %s %s".formatted(cluster.address(FakeLeader.EMPTY_NODE), cluster.address(1)));
+    assertThat(cluster.requests()).isEmpty();
+
+    assertThat(run("rebalance ADDRESS --dry-run")).isZero();
+    assertThat(err.toString()).contains("kv cluster reshard " + cluster.address(1) + " --shards 3");
   }
 
   @Test
