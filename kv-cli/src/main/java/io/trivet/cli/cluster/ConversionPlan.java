@@ -118,7 +118,8 @@ record ConversionPlan(
       founders.add(
           new Founder(source.port(), node(source, zone, survey.group()), source.settings(), null));
     }
-    founders.addAll(SideBySide.require(survey.added(), ConversionPlan::founder));
+    founders.addAll(
+        SideBySide.require(survey.added(), added -> founder(added, sources.getFirst())));
     return founders;
   }
 
@@ -135,10 +136,13 @@ record ConversionPlan(
         .withShardPorts((int) source.number("shard-ports"));
   }
 
-  private static Founder founder(ConversionNode added) throws IOException {
+  private static Founder founder(ConversionNode added, ConversionNode source) throws IOException {
     Founder asked = Founder.ask(added.port());
     Map<String, String> settings = new TreeMap<>(asked.settings());
     OF_SOURCES.forEach(settings::remove);
+    source.settings().entrySet().stream()
+        .filter(each -> SharedSettings.isDirective(each.getKey()))
+        .forEach(each -> settings.put(each.getKey(), each.getValue()));
     MapNode node = asked.node().withShardPorts((int) added.number("shard-ports"));
     return new Founder(added.port(), node, settings, null);
   }

@@ -49,7 +49,28 @@ final class SharedSettings {
     if (version < PeerVersions.WITH_RECOVERY) {
       shared.remove(ConfiguredUsers.USERS);
     }
+    if (version < PeerVersions.WITH_ROSTER) {
+      shared.keySet().removeIf(SharedSettings::isDirective);
+    }
+    shared.keySet().removeAll(disputedDirectives(founders));
     return shared;
+  }
+
+  /// Whether a setting holds the value of a cluster-wide directive.
+  static boolean isDirective(String setting) {
+    return setting.startsWith(ClusterMap.DIRECTIVE_PREFIX);
+  }
+
+  /// No value of these is the safe one: an eviction policy of one node must not spread.
+  private static List<String> disputedDirectives(List<Founder> founders) {
+    return founders.stream()
+        .flatMap(founder -> founder.settings().keySet().stream())
+        .filter(SharedSettings::isDirective)
+        .distinct()
+        .filter(name ->
+            founders.stream().map(each -> each.settings().getOrDefault(name, "")).distinct().count()
+                > 1)
+        .toList();
   }
 
   /// Each node adds its own record of the users that it is configured with.
@@ -86,6 +107,11 @@ final class SharedSettings {
             }
           }
         });
+    for (String setting : disputedDirectives(founders)) {
+      lines.add(
+          "The nodes differ in %s, and each keeps its value until you set it with CONFIG SET."
+              .formatted(setting.substring(ClusterMap.DIRECTIVE_PREFIX.length())));
+    }
     return lines;
   }
 

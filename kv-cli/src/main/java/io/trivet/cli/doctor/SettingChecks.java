@@ -2,6 +2,7 @@ package io.trivet.cli.doctor;
 
 import static io.trivet.cli.doctor.Patient.number;
 
+import io.trivet.server.config.ClusterWideOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -11,14 +12,15 @@ import java.util.stream.Stream;
 final class SettingChecks {
   /// A shard goes by those of its primary's node, so a failover would change what it does.
   private static final List<String> SAME_ON_ALL =
-      List.of(
-          "persistence",
-          "tls-replication",
-          "confirmed-reads",
-          "maxmemory-policy",
-          "group-lease-ms",
-          "group-promise-ms",
-          "group-election-timeout-ms");
+      Stream.concat(
+              Stream.of(
+                  "persistence",
+                  "tls-replication",
+                  "group-lease-ms",
+                  "group-promise-ms",
+                  "group-election-timeout-ms"),
+              ClusterWideOptions.names().stream())
+          .toList();
 
   /// All that any check reads of a node that runs. None is a secret, and none a shard's own.
   static final List<String> READ =
@@ -30,6 +32,7 @@ final class SettingChecks {
                   "tls-port",
                   "maxmemory",
                   "disk-reserve-size",
+                  "replica-priority",
                   "cluster-replica-no-failover"))
           .toList();
 
@@ -40,11 +43,14 @@ final class SettingChecks {
     nodes.stream().filter(Patient::hasPeers).forEach(node -> check(node, found));
     for (String name : SAME_ON_ALL) {
       List<Patient> known =
-          nodes.stream().filter(node -> node.hasPeers() && !node.setting(name).isEmpty()).toList();
+          nodes.stream()
+              .filter(node -> node.hasPeers() && node.settings().containsKey(name))
+              .toList();
       if (known.stream().map(node -> node.setting(name)).distinct().count() > 1) {
         String values =
             known.stream()
-                .map(node -> node.id() + " " + node.setting(name))
+                .map(node ->
+                    node.id() + " " + (node.setting(name).isEmpty() ? "\"\"" : node.setting(name)))
                 .collect(Collectors.joining(", "));
         found.add(warning(name + " differs: " + values, "Use the same value on all nodes."));
       }
@@ -79,6 +85,12 @@ final class SettingChecks {
           warning(
               id + " has group-election-timeout-ms above group-promise-ms",
               "A failover may have to wait for an election: lower the first, or raise the second."));
+    }
+    if (node.setting("replica-priority").equals("0")) {
+      found.add(
+          warning(
+              id + " has replica-priority 0",
+              "Its standbys are not promoted when a primary fails: raise it, unless that is intended."));
     }
     if (node.setting("cluster-replica-no-failover").equals("yes")) {
       found.add(

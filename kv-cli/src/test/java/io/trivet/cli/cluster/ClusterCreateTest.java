@@ -66,6 +66,20 @@ final class ClusterCreateTest {
   }
 
   @Test
+  void theMapHasTheDirectivesOnWhichAllNodesAgree() throws Exception {
+    String common = "\npeer-version 4\nconfig-notify-keyspace-events 1:xE";
+    add("n1 *:7000 *:17000" + common + "\nconfig-maxmemory-policy 1:allkeys-lru");
+    add("n2 *:7100 *:17100" + common);
+    add("n3 *:7200 *:17200" + common);
+
+    assertThat(create("", "--yes")).isZero();
+    assertThat(nodes.getFirst().map().settings())
+        .containsEntry("config-notify-keyspace-events", "1:xE")
+        .doesNotContainKey("config-maxmemory-policy");
+    assertThat(printed.toString()).contains("The nodes differ in maxmemory-policy");
+  }
+
+  @Test
   void whereNodesDifferTheMapHasWhatPromisesMost() throws Exception {
     add("n1 *:7000 *:17000\nappendfsync no\ndatabases 2\nmin-in-sync 1\nwrite-policy primary");
     add("n2 *:7100 *:17100\nappendfsync always\ndatabases 16\nmin-in-sync 1\nwrite-policy primary");

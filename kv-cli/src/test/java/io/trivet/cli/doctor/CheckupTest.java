@@ -151,6 +151,7 @@ final class CheckupTest {
           info    | cluster_transaction_prefix0 | prefix=job:*:,requests=999 | prefix=job:*:,requests=1000 | advice   hash tags: 1000 transactions in the last two minutes used keys of several shards that start with job:*:
           setting | tls-port                                    | 0       | 6380    | warning  settings: n1 has tls-port without
           setting | cluster-replica-no-failover                 | no      | yes     | warning  settings: n1 has cluster-replica-no-failover
+          setting | replica-priority                            | 1       | 0       | warning  settings: n1 has replica-priority 0
           setting | group-election-timeout-ms                   | 500     | 501     | warning  settings: n1 has group-election-timeout-ms above
           setting | group-promise-ms                            | 500     | 600     | warning  settings: group-promise-ms differs: n1 600, n2 500, n3 500
           info    | trivet_peer_protection                      | local   | none    | warning  peer port: n1 has an open peer port, where anyone can read and write all keys: it has no password

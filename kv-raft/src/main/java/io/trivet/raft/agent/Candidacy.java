@@ -299,7 +299,8 @@ final class Candidacy {
     if (!config.at().equals(toldAgainst)) {
       toldAgainst = config.at();
       LOG.warn(
-          "not requesting promotion config={} reason=cluster-replica-no-failover", config.at());
+          "not requesting promotion config={} reason=cluster-replica-no-failover or replica-priority 0",
+          config.at());
     }
     return false;
   }

@@ -53,6 +53,9 @@ public record ClusterMap(
   /// The setting with the peer version that all nodes know; a map of the first one lacks it.
   public static final String PEER_VERSION = "peer-version";
 
+  /// Begins the setting of a cluster-wide directive. Persistent: never change, never reuse.
+  public static final String DIRECTIVE_PREFIX = "config-";
+
   /// The setting with the placement rules. Persistent: never change, never reuse.
   public static final String PLACEMENT_RULES = "placement-rules";
 

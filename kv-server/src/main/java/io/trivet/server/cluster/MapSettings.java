@@ -3,6 +3,7 @@ package io.trivet.server.cluster;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapEdit;
+import io.trivet.server.config.ClusterWideOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigAccess;
 import io.trivet.server.config.ConfigSetException;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class MapSettings implements ClusterSettings {
   private static final Logger LOG = LoggerFactory.getLogger(MapSettings.class);
 
-  private static final String PREFIX = "config-";
+  private static final String PREFIX = ClusterMap.DIRECTIVE_PREFIX;
   private static final int RESEND_MS = 250;
   private static final int POLL_MS = 2;
 
@@ -111,6 +112,14 @@ public final class MapSettings implements ClusterSettings {
     this.timer = timer;
     this.clock = clock;
     this.edits = new ConfigEdits(config);
+  }
+
+  /// The settings with which a first map carries a node's cluster-wide options.
+  public static Map<String, String> ofNewMap(Config config) {
+    Map<String, String> settings = new HashMap<>();
+    ClusterWideOptions.changed(config)
+        .forEach((name, value) -> settings.put(PREFIX + name, entry(1, value)));
+    return settings;
   }
 
   /// Applies the options that a committed map has changed, unless a later map is known. Call it

@@ -41,13 +41,13 @@ public final class ClusterOptions {
                   + " the present block for a node that is in a cluster. A port that a member has"
                   + " left answers MOVED for ten minutes before it is reused.");
 
-  private static final Option<Integer> REPAIR_AFTER =
+  static final Option<Integer> REPAIR_AFTER =
       integer("repair-after", 1, Integer.MAX_VALUE)
           .atRunTime()
           .byDefault(600)
           .means(
               "Seconds for which a node may be missing before its copies are rebuilt on other"
-                  + " nodes. Allow for a reboot. Use the same value on all nodes.");
+                  + " nodes. Allow for a reboot.");
   public static final Option<String> ZONE =
       text("zone")
           .refusing(zone -> !zone.matches("[a-zA-Z0-9._-]{0,64}"), GroupOptions.NOT_AN_ID)
@@ -275,7 +275,8 @@ public final class ClusterOptions {
 
   /// Whether a standby on this node replaces a primary that has not handed over.
   public static boolean failsOver(Config config) {
-    return !config.get(CLUSTER_ENABLED) || !config.get(CLUSTER_REPLICA_NO_FAILOVER);
+    return config.get(RedisEquivalents.REPLICA_PRIORITY) != 0
+        && !(config.get(CLUSTER_ENABLED) && config.get(CLUSTER_REPLICA_NO_FAILOVER));
   }
 
   /// What the operator would miss in how this node is named to clients, a sentence each.

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// The options that CONFIG SET on a node port changes for the whole cluster (ADR 0090): those that
 /// decide how keys, commands and clients are treated. Options that depend on a node's machine, such
@@ -33,6 +34,9 @@ public final class ClusterWideOptions {
           MemoryOptions.LFU_DECAY_TIME,
           MemoryOptions.ACTIVE_EXPIRE_EFFORT,
           ScriptOptions.BUSY_REPLY_THRESHOLD,
+          GroupOptions.CONFIRMED_READS,
+          GroupOptions.GROUP_AUTO_RESUME,
+          ClusterOptions.REPAIR_AFTER,
           ClusterOptions.FORWARD_ORDERING,
           ClusterOptions.ATOMIC_MULTI_KEY_COMMANDS,
           ClusterOptions.AUTO_COLOCATE,
@@ -55,6 +59,20 @@ public final class ClusterWideOptions {
   /// Whether an option is cluster-wide.
   static boolean includes(Option<?> option) {
     return ALL.contains(option);
+  }
+
+  /// Their names, sorted.
+  public static List<String> names() {
+    return ALL.stream().map(Option::name).sorted().toList();
+  }
+
+  /// The values of a running node that are not the defaults, by name.
+  public static Map<String, String> changed(Config config) {
+    ConfigValues values = config.values();
+    ConfigValues defaults = ConfigValues.defaults();
+    return ALL.stream()
+        .filter(option -> !values.show(option).equals(defaults.show(option)))
+        .collect(Collectors.toMap(Option::name, values::show));
   }
 
   /// Their values in a loaded configuration.

@@ -348,6 +348,9 @@ public final class Config {
         && values.get(ClusterOptions.CLUSTER_ENABLED)) {
       return values.show(KeyspaceOptions.DATABASES); // where Valkey's tools look for it
     }
+    if (option.equals(RedisEquivalents.MIN_REPLICAS_TO_WRITE)) {
+      return Integer.toString(RedisEquivalents.minReplicas(values));
+    }
     String value = values.show(option);
     return option.isSecret() && !showsSecrets && !value.isEmpty() ? "(redacted)" : value;
   }

@@ -89,9 +89,13 @@ public final class ConfigLoader {
     }
     Set<Option<?>> given = new HashSet<>(inFile);
     given.addAll(onCommandLine);
+    ConfigValues stated = values;
+    values = RedisEquivalents.apply(values, given, warnings::add);
     for (Option<?> option : Options.all()) {
       if (DurabilityOptions.isAlwaysOff(option, values) && !given.contains(option)) {
         values = switchedOff(values, option);
+      }
+      if (!values.agrees(stated, option)) {
         unwritten = unwritten.with(option, values);
       }
     }

@@ -32,7 +32,7 @@ final class ConfigReference {
 
       Sizes take a unit: `k` is 1000 and `kb` 1024 bytes, likewise `m`, `mb`, `g` and `gb`. "At run time" means
       that CONFIG SET changes it; CONFIG REWRITE then writes it into the file. "Cluster-wide" means that
-      CONFIG SET on a node port [changes it on all nodes](../operate/cluster.md#change-settings).
+      a cluster has [one value for all nodes](../operate/cluster.md#change-settings).
       """;
 
   private static final String WITHOUT_EFFECT =
@@ -69,7 +69,12 @@ final class ConfigReference {
   private static void append(StringBuilder page, Option<?> option) {
     page.append("\n### ").append(option.name()).append("\n\n");
     page.append(option.type()).append(" · default ").append(defaultOf(option));
-    page.append(" · ").append(change(option)).append(aliases(option)).append("\n\n");
+    page.append(" · ")
+        .append(change(option))
+        .append(", ")
+        .append(scope(option))
+        .append(aliases(option))
+        .append("\n\n");
     page.append(option.meaning()).append('\n');
   }
 
@@ -104,10 +109,15 @@ final class ConfigReference {
   private static String change(Option<?> option) {
     return switch (option.change()) {
       case AT_START -> "at start";
-      case AT_RUN_TIME ->
-          ClusterWideOptions.includes(option) ? "at run time, cluster-wide" : "at run time";
+      case AT_RUN_TIME -> "at run time";
       case PROTECTED -> "at run time, protected";
     };
+  }
+
+  private static String scope(Option<?> option) {
+    return ClusterWideOptions.includes(option) || SharedOptions.includes(option)
+        ? "cluster-wide"
+        : "per node";
   }
 
   private static String aliases(Option<?> option) {

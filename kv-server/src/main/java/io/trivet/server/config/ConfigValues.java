@@ -56,6 +56,7 @@ final class ConfigValues {
   <T> void check(Option<T> option) throws BadValueException {
     option.check(get(option));
     ClusterOptions.checkAnnounced(option, this);
+    RedisEquivalents.check(option, this);
     DurabilityOptions.checkAppendonly(option, this);
   }
 

@@ -22,6 +22,7 @@ public final class Options {
           BackupOptions.section(),
           GroupOptions.section(),
           ClusterOptions.section(),
+          RedisEquivalents.section(),
           TlsOptions.section(),
           MemoryOptions.section(),
           KeyspaceOptions.section(),

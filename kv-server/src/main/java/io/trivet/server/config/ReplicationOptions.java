@@ -93,13 +93,6 @@ final class ReplicationOptions {
                 .atRunTime()
                 .byDefault(false)
                 .hasNoEffect("A full resync replaces all the data."),
-            integer("replica-priority", 0, Integer.MAX_VALUE)
-                .alias("slave-priority")
-                .atRunTime()
-                .byDefault(100)
-                .hasNoEffect(
-                    "A standby in sync takes over, also with 0; in a cluster"
-                        + " cluster-replica-no-failover keeps it from that."),
             yesNo("replica-read-only")
                 .alias("slave-read-only")
                 .atRunTime()
@@ -110,13 +103,6 @@ final class ReplicationOptions {
                 .atRunTime()
                 .byDefault(true)
                 .hasNoEffect("A standby answers reads within replica-max-staleness-ms."),
-            integer("min-replicas-to-write", 0, Integer.MAX_VALUE)
-                .alias("min-slaves-to-write")
-                .atRunTime()
-                .refusing(
-                    count -> count > 0, "use min-in-sync, which also holds while the standby fails")
-                .byDefault(0)
-                .hasNoEffect(COPIES),
             integer("min-replicas-max-lag", 0, Integer.MAX_VALUE)
                 .alias("min-slaves-max-lag")
                 .atRunTime()

@@ -20,6 +20,10 @@ public final class SharedOptions {
 
   private SharedOptions() {}
 
+  static boolean includes(Option<?> option) {
+    return ALL.contains(option) || option.equals(RedisEquivalents.MIN_REPLICAS_TO_WRITE);
+  }
+
   /// What a node would have a new map say, by name.
   public static SortedMap<String, String> of(Config config) {
     SortedMap<String, String> settings = new TreeMap<>();

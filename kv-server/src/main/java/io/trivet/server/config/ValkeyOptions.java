@@ -32,7 +32,6 @@ final class ValkeyOptions {
 
   private static List<OptionReadyDraft<?>> connections() {
     return List.of(
-        text("availability-zone").atRunTime().byDefault(""),
         yesNo("extended-redis-compatibility").atRunTime().byDefault(false),
         integer("max-new-connections-per-cycle", 1, 1_000).atRunTime().byDefault(10),
         integer("max-new-tls-connections-per-cycle", 1, 1_000).atRunTime().byDefault(1),

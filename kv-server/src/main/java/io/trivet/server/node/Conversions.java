@@ -10,6 +10,7 @@ import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapText;
 import io.trivet.server.acl.AccessControl;
 import io.trivet.server.cluster.ConfiguredUsers;
+import io.trivet.server.cluster.MapSettings;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
@@ -122,6 +123,7 @@ final class Conversions implements ConversionControl {
   /// Unlike on a new node, `cluster-databases` must not hide databases that have keys.
   private SortedMap<String, String> settings(NodeId self) {
     SortedMap<String, String> settings = SharedOptions.of(config);
+    settings.putAll(MapSettings.ofNewMap(config));
     settings.merge(
         KeyspaceOptions.DATABASES.name(),
         Integer.toString(config.get(KeyspaceOptions.DATABASES)),

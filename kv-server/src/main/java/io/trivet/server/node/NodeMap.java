@@ -181,6 +181,7 @@ final class NodeMap implements AutoCloseable {
   /// The settings that this node would have a new map carry, by name.
   SortedMap<String, String> wantedSettings() {
     SortedMap<String, String> settings = SharedOptions.of(config);
+    settings.putAll(MapSettings.ofNewMap(config));
     settings.putAll(users.wishes());
     settings.put(
         ClusterMap.PEER_VERSION, Integer.toString(GroupOptions.peerVersions(config).newest()));

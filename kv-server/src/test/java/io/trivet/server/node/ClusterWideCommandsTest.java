@@ -80,6 +80,18 @@ final class ClusterWideCommandsTest {
   }
 
   @Test
+  void repairAfterAndMinReplicasReachAllNodes() throws IOException {
+    assertThat(client.ask("CONFIG", "SET", "repair-after", "900")).isEqualTo("OK");
+    assertThat(ask(3, "CONFIG", "GET", "repair-after")).contains("900");
+
+    RunningServer.await(
+        () -> client.ask("CONFIG", "SET", "min-replicas-to-write", "1").equals("OK"));
+    assertThat(ask(2, "CONFIG", "GET", "min-in-sync")).isEqualTo("[min-in-sync, 2]");
+    assertThat(client.ask("CONFIG", "SET", "min-slaves-to-write", "0")).isEqualTo("OK");
+    assertThat(ask(3, "CONFIG", "GET", "min-replicas-to-write")).endsWith(", 0]");
+  }
+
+  @Test
   void eventsThatOneNodeTurnsOnComeFromAllShards() throws IOException {
     RedisTalk subscriber = connect(2);
     subscriber.ask("SUBSCRIBE", "__keyevent@0__:set");

@@ -22,6 +22,7 @@ import io.trivet.server.config.ConfigRewriteException;
 import io.trivet.server.config.ConfigSetException;
 import io.trivet.server.config.Option;
 import io.trivet.server.config.Options;
+import io.trivet.server.config.RedisEquivalents;
 import io.trivet.server.config.Setting;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -133,7 +134,7 @@ final class ConfigGet {
   }
 
   private static @Nullable Reply set(Call call, SessionAccess session, Answer answer) {
-    List<Setting> settings = settings(call);
+    List<Setting> settings = settings(call, session.server().config());
     ServerAccess server = session.server();
     ConfigAccess access = access(session);
     GroupPolicyChange change = policyChange(settings, session);
@@ -162,7 +163,7 @@ final class ConfigGet {
 
   /// Inside MULTI, where nothing may wait for a file or for the group. Other nodes follow later.
   private static Reply setAtOnce(Call call, SessionAccess session) {
-    List<Setting> settings = settings(call);
+    List<Setting> settings = settings(call, session.server().config());
     if (policyChange(settings, session) != null) {
       throw new CommandError(ErrorText.POLICY_NOT_IN_MULTI);
     }
@@ -232,10 +233,11 @@ final class ConfigGet {
     return option != null && option.isSecret();
   }
 
-  private static List<Setting> settings(Call call) {
+  private static List<Setting> settings(Call call, Config config) {
     List<Setting> settings = new ArrayList<>();
     for (Call item : call.each(SETTINGS)) {
-      settings.add(new Setting(item.get(NAME).toString(), item.get(VALUE).toString()));
+      Setting given = new Setting(item.get(NAME).toString(), item.get(VALUE).toString());
+      settings.add(RedisEquivalents.translate(given, config));
     }
     return settings;
   }

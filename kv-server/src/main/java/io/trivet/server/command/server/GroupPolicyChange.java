@@ -21,7 +21,13 @@ import org.jspecify.annotations.Nullable;
 /// configuration follows, as that of the other members does.
 record GroupPolicyChange(ServerAccess server, PolicyControl control, CommitPolicy wanted) {
   private static final long PATIENCE_MS = 10_000;
-  private static final List<String> OPTIONS = List.of("appendfsync", "write-policy", "min-in-sync");
+  private static final List<String> OPTIONS =
+      List.of(
+          "appendfsync",
+          "write-policy",
+          "min-in-sync",
+          "min-replicas-to-write",
+          "min-slaves-to-write");
 
   /// The change of the group's options that settings come to; null if there is none, or only the
   /// primary's own copy is concerned. While a change is undecided, the present values are one too:

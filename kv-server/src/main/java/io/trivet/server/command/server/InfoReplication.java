@@ -8,6 +8,7 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupOptions;
+import io.trivet.server.config.RedisEquivalents;
 import io.trivet.server.replication.TransferProgress;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.GroupFacts.Link;
@@ -48,7 +49,7 @@ final class InfoReplication {
       text.field("role", "master"); // every command is taken there
       text.zeros("connected_slaves");
     } else {
-      role(text, group);
+      role(text, group, server.config());
     }
     text.field("master_failover_state", RoleWords.failover(group.failover()));
     LogEnds log = group.log();
@@ -68,12 +69,12 @@ final class InfoReplication {
     }
   }
 
-  private static void role(InfoText text, GroupFacts group) {
+  private static void role(InfoText text, GroupFacts group, Config config) {
     text.field("role", RoleWords.role(group.role()));
     if (group.role() == Role.STANDBY) {
       primary(text, group);
       link(text, group);
-      text.field("slave_priority", 100);
+      text.field("slave_priority", config.get(RedisEquivalents.REPLICA_PRIORITY));
       text.field("slave_read_only", 1);
       text.field("replica_announced", 1);
     }

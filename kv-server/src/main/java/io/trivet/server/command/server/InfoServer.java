@@ -13,6 +13,7 @@ import io.trivet.server.config.GroupOptions;
 import io.trivet.server.config.MemoryOptions;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.PeerProtection;
+import io.trivet.server.config.RedisEquivalents;
 import io.trivet.server.config.TlsOptions;
 import io.trivet.server.view.ClientLoad;
 import io.trivet.server.view.ClusterAccess;
@@ -73,6 +74,7 @@ final class InfoServer {
     text.field("lru_clock", TimeUnit.MILLISECONDS.toSeconds(nowMs) & (LRU_CLOCK_SECONDS - 1));
     text.field("executable", System.getProperty("java.home") + "/bin/java");
     text.field("config_file", server.config().fileName());
+    text.field("availability_zone", RedisEquivalents.availabilityZone(server.config()));
     text.zeros("io_threads_active");
     text.field("trivet_event_loops", facts.eventLoops());
     listeners(text, server, ports);
