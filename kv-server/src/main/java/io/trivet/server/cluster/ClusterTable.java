@@ -277,7 +277,7 @@ public final class ClusterTable {
       for (MapShard shard : ShardLayout.owners(map, owning)) {
         shards.add(facts(map, map.isElastic() ? withCommittedMembers(map, shard) : shard, rules));
       }
-      facts = new ClusterFacts(map, shards, words.keySet());
+      facts = new ClusterFacts(map, shards, words.keySet(), facts);
     }
   }
 

@@ -27,6 +27,7 @@ public final class ClusterFacts {
   private final List<ShardFacts> shards;
   private final Set<NodeId> heard;
   private final PlacementRules rules;
+  private final int division;
   private final int layout;
   private final boolean coversAllSlots;
   private final @Nullable ShardFacts[] ofSlot = new ShardFacts[SlotRange.SLOTS];
@@ -34,6 +35,15 @@ public final class ClusterFacts {
   /// @param shards one for each shard of the map, in its order
   /// @param heard the nodes that said something lately, this one among them
   public ClusterFacts(@Nullable ClusterMap map, List<ShardFacts> shards, Set<NodeId> heard) {
+    this(map, shards, heard, null);
+  }
+
+  /// @param previous the facts that these replace on their node
+  public ClusterFacts(
+      @Nullable ClusterMap map,
+      List<ShardFacts> shards,
+      Set<NodeId> heard,
+      @Nullable ClusterFacts previous) {
     this.map = map;
     this.shards = List.copyOf(shards);
     this.heard = Set.copyOf(heard);
@@ -44,7 +54,10 @@ public final class ClusterFacts {
       }
     }
     this.rules = shards.isEmpty() ? PlacementRules.NONE : shards.getFirst().rules();
-    this.layout = Objects.hash(shards.stream().map(each -> each.shard().slots()).toList(), rules);
+    this.division =
+        Objects.hash(shards.stream().map(each -> each.shard().slots()).toList(), rules);
+    this.layout =
+        previous == null ? division : previous.layout + (previous.division == division ? 0 : 1);
     this.coversAllSlots =
         shards.stream()
                 .flatMap(each -> each.shard().slots().stream())
@@ -63,8 +76,8 @@ public final class ClusterFacts {
     return map == null ? rules : rules.orNewer(RulesSetting.of(map));
   }
 
-  /// A hash of how the keys are divided among the shards. A split changes it, and so do the
-  /// [#rules].
+  /// Changes with each split and each change of the [#rules]. The known rules can go back and
+  /// forth, but this never does: requests may have been rerouted in between (I29).
   public int layout() {
     return layout;
   }

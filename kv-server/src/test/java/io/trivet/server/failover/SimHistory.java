@@ -45,6 +45,7 @@ final class SimHistory {
   private final Map<SimServer, Long> strayEnds = new HashMap<>();
   private final Map<Integer, WritePolicy> policies = new HashMap<>(); // the last of each epoch
   private final Map<String, Long> sequences = new HashMap<>(); // of each element's first frame
+  private long syncedEnd; // of the committed frames that any copy has synced
   private int laxFrom = NONE; // index of the first frame that only its primary need have
   private int rulingEpoch;
 
@@ -107,10 +108,7 @@ final class SimHistory {
     if (frame == null) {
       return false;
     }
-    LogLineage log = server.storage().log().lineage();
-    boolean isThere =
-        log.endSequence() >= frame.endSequence
-            && log.epochs().epochOf(frame.endSequence) == frame.epoch;
+    boolean isThere = has(server, frame);
     if (!isThere) {
       strays.remove(server);
       strayEnds.remove(server);
@@ -165,6 +163,7 @@ final class SimHistory {
       lose(server, index);
     }
     verified.put(server, index);
+    syncedEnd = Math.max(syncedEnd, Math.min(endBefore(index), log.durableSequence()));
   }
 
   /// No start reads what a checkpoint covers, so corruption may have stayed there.
@@ -257,18 +256,35 @@ final class SimHistory {
 
   private void lose(SimServer server, int index) {
     check(
-        laxFrom <= index,
+        laxFrom <= index || isLostWithPower(committed.get(index)),
         "I4: %s does not have what is committed: %s",
         server,
         committed.get(index));
     List<Frame> gone = committed.subList(index, committed.size());
     lost.addAll(gone);
     gone.clear();
-    laxFrom = laxFrom == index ? NONE : laxFrom;
+    laxFrom = laxFrom >= index ? NONE : laxFrom;
     loseElementsAfter(endBefore(index));
   }
 
+  /// Whether the group has resumed without a frame that no copy had synced, and that none has now
+  /// (I38).
+  private boolean isLostWithPower(Frame frame) {
+    return group.quorum.newest().resume().epoch() > frame.epoch
+        && frame.endSequence > syncedEnd
+        && group.copies().stream()
+            .map(SimCopy::server)
+            .noneMatch(server -> server != null && has(server, frame));
+  }
+
+  private static boolean has(SimServer server, Frame frame) {
+    LogLineage log = server.storage().log().lineage();
+    return log.endSequence() >= frame.endSequence
+        && log.epochs().epochOf(frame.endSequence) == frame.epoch;
+  }
+
   private void loseElementsAfter(long sequence) {
+    syncedEnd = Math.min(syncedEnd, sequence);
     sequences.forEach((element, at) -> {
       if (at > sequence) {
         group.machines.history.lose(element);
