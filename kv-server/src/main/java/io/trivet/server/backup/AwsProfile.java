@@ -72,6 +72,32 @@ record AwsProfile(String name, ProfileFile files, Map<String, String> environmen
         files.profile(section()).map(Profile::properties).orElse(Map.of()), names);
   }
 
+  /// The S3 endpoint in the `services` section that the profile names.
+  ///
+  /// @throws IOException if that section is missing; requests would go to another store
+  Optional<String> serviceEndpoint() throws IOException {
+    Optional<String> services = setting("services");
+    if (services.isEmpty()) {
+      return Optional.empty();
+    }
+    Profile section =
+        files
+            .getSection("services", escaped(services.get()))
+            .orElseThrow(() ->
+                new IOException(
+                    "%s names the section [services %s], which the AWS config file lacks"
+                        .formatted(this, services.get())));
+    return S3Account.first(section.properties(), "s3.endpoint_url");
+  }
+
+  /// Whether a switch is on, by the variable `AWS_NAME` or else the setting `name`.
+  boolean isEnabled(String setting) {
+    return S3Account.first(environment, "AWS_" + setting.toUpperCase(Locale.ROOT))
+        .or(() -> setting(setting))
+        .map(Boolean::parseBoolean)
+        .orElse(false);
+  }
+
   private static String text(Map<String, String> environment, String variable, String name)
       throws IOException {
     Optional<Path> file =

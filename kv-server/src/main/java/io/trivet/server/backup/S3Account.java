@@ -1,9 +1,17 @@
 package io.trivet.server.backup;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.regions.EndpointTag;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.ServiceEndpointKey;
+import software.amazon.awssdk.regions.ServiceMetadata;
+import software.amazon.awssdk.regions.ServiceMetadataAdvancedOption;
 
 /// How S3 is reached, from the variables and files that the AWS tools read. Reading it opens no
 /// connection; [S3Credentials] finds the credentials at the first request.
@@ -21,9 +29,7 @@ record S3Account(
     requireIntendedIdentity(environment, profile);
     S3Account account =
         new S3Account(
-            first(environment, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
-                .or(() -> profile.setting("s3.endpoint_url", "endpoint_url"))
-                .orElse(""),
+            configuredEndpoint(environment, profile),
             first(environment, "AWS_REGION", "AWS_DEFAULT_REGION")
                 .or(() -> profile.setting("region"))
                 .orElse("us-east-1"),
@@ -34,17 +40,59 @@ record S3Account(
     return account;
   }
 
+  /// In the SDK's order. Its own lookup would take an empty variable for an endpoint.
+  private static String configuredEndpoint(Map<String, String> environment, AwsProfile profile)
+      throws IOException {
+    if (profile.isEnabled("ignore_configured_endpoint_urls")) {
+      return "";
+    }
+    Optional<String> variable = first(environment, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
+    return variable.isPresent()
+        ? variable.get()
+        : profile
+            .serviceEndpoint()
+            .or(() -> profile.setting("s3.endpoint_url", "endpoint_url"))
+            .orElse("");
+  }
+
   /// Where the objects of a bucket are. Amazon's certificates cover no name with a dot.
-  String url(String bucket) {
+  String url(String bucket) throws IOException {
     if (!endpoint.isEmpty()) {
       // The port would be signed, but the JDK leaves a default one out of the Host that it sends.
       String base =
           endpoint.replaceFirst("^(?:(https://[^/]+):443|(http://[^/]+):80)(?=/|$)", "$1$2");
       return base.replaceFirst("/*$", "/") + bucket + "/";
     }
+    String host = amazonHost();
     return bucket.contains(".")
-        ? "https://s3.%s.amazonaws.com/%s/".formatted(region, bucket)
-        : "https://%s.s3.%s.amazonaws.com/".formatted(bucket, region);
+        ? "https://%s/%s/".formatted(host, bucket)
+        : "https://%s.%s/".formatted(bucket, host);
+  }
+
+  /// From the SDK's tables of partitions and regions, without a request.
+  private String amazonHost() throws IOException {
+    List<EndpointTag> variant = new ArrayList<>();
+    if (profile.isEnabled("use_fips_endpoint")) {
+      variant.add(EndpointTag.FIPS);
+    }
+    if (profile.isEnabled("use_dualstack_endpoint")) {
+      variant.add(EndpointTag.DUALSTACK);
+    }
+    try {
+      return ServiceMetadata.of("s3")
+          .reconfigure(settings ->
+              settings
+                  .profileFile(profile::files)
+                  .profileName(profile.section())
+                  .putAdvancedOption(
+                      ServiceMetadataAdvancedOption.DEFAULT_S3_US_EAST_1_REGIONAL_ENDPOINT,
+                      "regional"))
+          .endpointFor(ServiceEndpointKey.builder().region(Region.of(region)).tags(variant).build())
+          .toString();
+    } catch (SdkException | IllegalArgumentException e) {
+      throw new IOException(
+          "S3 has no such endpoint in the region '%s': %s".formatted(region, e.getMessage()), e);
+    }
   }
 
   /// The secrets are for nobody's eyes.

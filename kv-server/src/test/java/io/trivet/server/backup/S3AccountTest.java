@@ -70,6 +70,34 @@ class S3AccountTest {
     assertThat(of("AWS_ENDPOINT_URL=" + endpoint).url("b")).isEqualTo(url);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "us-east-1, AWS_ENDPOINT_URL=, s3.us-east-1.amazonaws.com",
+    "cn-north-1, AWS_ENDPOINT_URL=, s3.cn-north-1.amazonaws.com.cn",
+    "eusc-de-east-1, AWS_ENDPOINT_URL=, s3.eusc-de-east-1.amazonaws.eu",
+    "us-gov-west-1, AWS_USE_FIPS_ENDPOINT=true, s3-fips.us-gov-west-1.amazonaws.com",
+    "us-east-1, AWS_USE_FIPS_ENDPOINT=true, s3-fips.us-east-1.amazonaws.com",
+    "eu-west-1, AWS_USE_DUALSTACK_ENDPOINT=true, s3.dualstack.eu-west-1.amazonaws.com"
+  })
+  void hostFollowsThePartitionAndTheVariant(String region, String variable, String host)
+      throws IOException {
+    assertThat(of("AWS_REGION=" + region, variable).url("b")).isEqualTo("https://b." + host + "/");
+  }
+
+  @Test
+  void servicesSectionComesBetweenTheVariablesAndTheProfile() throws IOException {
+    String config =
+        "[default]\nendpoint_url = http://general\nservices = ours\n"
+            + "[profile typo]\nservices = our\n"
+            + "[services ours]\ns3 =\n  endpoint_url = http://own\n";
+    write("config", config.getBytes(StandardCharsets.UTF_8));
+
+    assertThat(of().endpoint()).isEqualTo("http://own");
+    assertThat(of("AWS_ENDPOINT_URL=http://variable").endpoint()).isEqualTo("http://variable");
+    assertThat(of("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true").endpoint()).isEmpty();
+    assertThatThrownBy(() -> of("AWS_PROFILE=typo")).hasMessageContaining("[services our]");
+  }
+
   @Test
   void fileIsReadAsEditorsSaveIt() throws IOException {
     String saved = "\uFEFF" + CREDENTIALS.replace("\n", "\r\n");
