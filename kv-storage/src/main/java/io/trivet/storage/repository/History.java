@@ -37,6 +37,24 @@ public record History(
     return splits.stream().filter(each -> isOf(id, each.split().child())).findFirst().orElse(null);
   }
 
+  /// Whether it has a frame from after a backup point. The time alone does not tell, because a
+  /// backup has that of the primary whose clock is furthest ahead.
+  boolean isNewerThan(BackupManifest backup) {
+    return last.timeMs() > backup.timeMs() || backup.shards().stream().anyMatch(this::endsAfter);
+  }
+
+  private boolean endsAfter(BackupManifest.Shard shard) {
+    FrameMark end = shard.last();
+    return isOf(id, shard.number())
+        && last.sequence() > shard.sequence()
+        && (end == null || last.timeMs() >= end.timeMs());
+  }
+
+  /// Whether it begins with the split that created its shard, so that older backups lead into it.
+  public boolean beginsWithSplit() {
+    return origin() != null;
+  }
+
   /// For people.
   public String describe() {
     return "%s from %s to %s, sequence %d"

@@ -26,7 +26,8 @@ public final class LogArchive {
   /// exists.
   public static final int MAP_SHARD = 1;
 
-  private static final String HISTORIES = "histories";
+  static final String HISTORIES = "histories";
+  static final String LOG = "log/";
   private static final Pattern MILLISECOND = Pattern.compile("\\d{1,18}");
   private static final Pattern ID = Pattern.compile("\\d+-\\d{8}T\\d{6}Z-[0-9a-f]{6}");
 
@@ -44,6 +45,11 @@ public final class LogArchive {
   /// Those of one shard, in the order in which they began.
   public List<History> histories(int shard) throws IOException {
     return histories(id -> History.isOf(id, shard));
+  }
+
+  /// The timelines that have WAL from after a backup.
+  public List<History> newerThan(BackupManifest backup) throws IOException {
+    return histories().stream().filter(each -> each.isNewerThan(backup)).toList();
   }
 
   /// Stores bytes of the log that begin at `from`. They count once [#publish] says so.
@@ -150,7 +156,7 @@ public final class LogArchive {
   }
 
   private List<LogPart> parts(History history) throws IOException {
-    return store.list("log/" + history.id()).stream()
+    return store.list(LOG + history.id()).stream()
         .map(LogPart::parse)
         .filter(Objects::nonNull)
         .toList();
@@ -168,6 +174,6 @@ public final class LogArchive {
   }
 
   private static String key(String history, LogPart part) {
-    return "log/" + history + "/" + part.name();
+    return LOG + history + "/" + part.name();
   }
 }

@@ -3,6 +3,7 @@ package io.trivet.storage.repository;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: any.
 public final class Repository {
-  private static final String CHUNKS = "chunks";
-  private static final String BACKUPS = "backups";
+  static final String CHUNKS = "chunks";
+  static final String BACKUPS = "backups";
 
   private static final DateTimeFormatter ID_TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -92,6 +93,21 @@ public final class Repository {
   public @Nullable BackupManifest newest() throws IOException {
     List<String> ids = store.list(BACKUPS).stream().filter(ID.asMatchPredicate()).toList();
     return ids.isEmpty() ? null : backup(ids.getLast());
+  }
+
+  /// The time of the newest backup up to `lastMs`, rounded down to a second; 0 if there is none. It
+  /// reads only names, so a corrupt manifest does not matter.
+  public long newestTimeMs(long lastMs) throws IOException {
+    long newestMs = 0;
+    for (String id : store.list(BACKUPS).stream().filter(ID.asMatchPredicate()).toList()) {
+      try {
+        long timeMs = ID_TIME.parse(id.substring(0, id.indexOf('-')), Instant::from).toEpochMilli();
+        newestMs = timeMs <= lastMs ? timeMs : newestMs;
+      } catch (DateTimeException _) {
+        // No backup has that name.
+      }
+    }
+    return newestMs;
   }
 
   /// One backup.

@@ -74,6 +74,11 @@ public final class RepositoryLock implements Closeable {
     }
   }
 
+  /// Whether an object's key is that of a lock.
+  static boolean isLock(String key) {
+    return key.startsWith(LOCKS + "/");
+  }
+
   /// Says that the work goes on. Cheap: meant for each step.
   ///
   /// @throws RepositoryException if others may have taken the lock for stale

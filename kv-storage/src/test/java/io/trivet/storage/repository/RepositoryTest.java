@@ -302,6 +302,14 @@ class RepositoryTest {
     assertThat(repository.backups()).isEmpty();
   }
 
+  @Test
+  void onlyFramesAfterTheBackupPointMakeATimelineNewer() throws IOException {
+    History idle = history(log, 0, 5_000);
+
+    assertThat(repository.archive().newerThan(backup(log, 19))).containsExactly(idle);
+    assertThat(repository.archive().newerThan(backup(log, 20))).isEmpty();
+  }
+
   private Pruning prune(int keep, long keepFromMs, String... dropped) throws IOException {
     try (RepositoryLock lock =
         RepositoryLock.take(store, RepositoryLock.Purpose.PRUNE, clock, random)) {
