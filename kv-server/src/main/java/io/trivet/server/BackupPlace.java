@@ -3,6 +3,8 @@ package io.trivet.server;
 import io.trivet.server.backup.Places;
 import io.trivet.storage.repository.ObjectStore;
 import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /// Where backups go, for the tools: they read and write the same places as a server does.
 public final class BackupPlace {
@@ -10,8 +12,9 @@ public final class BackupPlace {
 
   /// The store in a folder or at `s3://BUCKET/PREFIX`, with the credentials of this process.
   ///
+  /// @param keyFile null for a plain repository
   /// @throws IOException if it is no place, or the settings for S3 are invalid
-  public static ObjectStore open(String place) throws IOException {
-    return Places.open(place, System.getenv());
+  public static ObjectStore open(String place, @Nullable Path keyFile) throws IOException {
+    return Places.repository(place, keyFile);
   }
 }

@@ -5,7 +5,6 @@ import io.trivet.cli.node.JsonOption;
 import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.node.Printing;
 import io.trivet.cli.node.TimeoutOption;
-import io.trivet.server.BackupPlace;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -68,6 +67,8 @@ public final class Backup implements Callable<Integer> {
       description = "Copy everything again, for example after corruption in the repository.")
   private boolean isFull;
 
+  @Mixin private KeyOption key = new KeyOption();
+
   @Mixin private AddressOptions server = new AddressOptions();
   @Mixin private TimeoutOption timeout = new TimeoutOption();
   @Mixin private LoginOptions login = new LoginOptions(timeout);
@@ -102,7 +103,7 @@ public final class Backup implements Callable<Integer> {
     BackupRun.Result result =
         BackupRun.take(
             server.port(from, login),
-            BackupPlace.open(place),
+            key.open(place),
             new BackupRun.Options(bytesPerSecond, !isWithoutDigests, isFull),
             line -> Printing.progress(spec, line));
     json.print(

@@ -3,7 +3,6 @@ package io.trivet.cli.backup;
 import io.trivet.cli.node.Columns;
 import io.trivet.cli.node.JsonObject;
 import io.trivet.cli.node.JsonOption;
-import io.trivet.server.BackupPlace;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.History;
 import io.trivet.storage.repository.Repository;
@@ -28,9 +27,11 @@ final class BackupList implements Callable<Integer> {
   @Parameters(paramLabel = "PLACE", description = Backup.PLACE)
   private String place = "";
 
+  @Mixin private KeyOption key = new KeyOption();
+
   @Override
   public Integer call() throws IOException {
-    Repository repository = new Repository(BackupPlace.open(place));
+    Repository repository = new Repository(key.open(place));
     List<BackupManifest> backups = repository.backups();
     List<History> histories = repository.archive().histories();
     if (backups.isEmpty() && histories.isEmpty()) {

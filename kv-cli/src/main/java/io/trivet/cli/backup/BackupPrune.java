@@ -2,7 +2,6 @@ package io.trivet.cli.backup;
 
 import io.trivet.cli.node.AtExit;
 import io.trivet.cli.node.Printing;
-import io.trivet.server.BackupPlace;
 import io.trivet.storage.repository.Pruning;
 import io.trivet.storage.repository.Repository;
 import io.trivet.storage.repository.RepositoryLock;
@@ -18,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -37,6 +37,8 @@ final class BackupPrune implements Callable<Integer> {
 
   @Parameters(paramLabel = "PLACE", description = Backup.PLACE)
   private String place = "";
+
+  @Mixin private KeyOption key = new KeyOption();
 
   @Option(
       names = "--keep",
@@ -68,7 +70,7 @@ final class BackupPrune implements Callable<Integer> {
     Clock clock = new SystemClock();
     long keepFromMs =
         keepDays == 0 ? Long.MAX_VALUE : clock.wallMs() - TimeUnit.DAYS.toMillis(keepDays);
-    Repository repository = new Repository(BackupPlace.open(place));
+    Repository repository = new Repository(key.open(place));
     repository.someBackups(); // a wrong folder gets no lock
     Pruning pruned;
     try (RepositoryLock lock =

@@ -3,7 +3,6 @@ package io.trivet.cli.backup;
 import io.trivet.cli.node.AtExit;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.SideBySide;
-import io.trivet.server.BackupPlace;
 import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.image.ImageFile;
 import io.trivet.storage.repository.BackupManifest;
@@ -85,20 +84,21 @@ public final class BackupRun {
 
   /// Backs up all that a port belongs to, with the default options, and returns when it is whole.
   ///
-  /// @param place a folder or `s3://BUCKET/PREFIX`
   /// @param progress hears lines for people, on any thread
-  public static Result take(ClientPort port, String place, Consumer<String> progress)
+  public static Result take(ClientPort port, ObjectStore store, Consumer<String> progress)
       throws IOException {
-    return take(port, BackupPlace.open(place), Options.DEFAULT, progress);
+    return take(port, store, Options.DEFAULT, progress);
   }
 
-  /// The same into a store, and with options.
+  /// The same with options.
   public static Result take(
       ClientPort port, ObjectStore store, Options options, Consumer<String> progress)
       throws IOException {
     Origin origin = Origin.at(port, progress);
     store.make();
-    return new BackupRun(new Repository(store), options, progress).run(origin);
+    Result result = new BackupRun(new Repository(store), options, progress).run(origin);
+    origin.announce(result.backup().timeMs());
+    return result;
   }
 
   private Result run(Origin origin) throws IOException {

@@ -6,6 +6,7 @@ import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.RestorePoint;
+import io.trivet.raft.map.RestoredShards;
 import io.trivet.server.RestoredCopy;
 import io.trivet.server.SecondCopy;
 import io.trivet.storage.member.DataDirectory;
@@ -22,11 +23,13 @@ import org.jspecify.annotations.Nullable;
 /// Restores into the `dir` of a node that is stopped.
 final class FolderRestore {
   private final RestorePlan plan;
+  private final String description;
   private final Path dir;
   private final PrintWriter out;
 
-  FolderRestore(RestorePlan plan, Path dir, PrintWriter out) {
+  FolderRestore(RestorePlan plan, String description, Path dir, PrintWriter out) {
     this.plan = plan;
+    this.description = description;
     this.dir = dir;
     this.out = out;
   }
@@ -45,7 +48,7 @@ final class FolderRestore {
               + names(map));
     }
     EmptyDir target = EmptyDir.at(dir, "restore");
-    out.println(Words.plan(plan));
+    out.println(description);
     target.fill(made -> {
       if (map == null || node == null) {
         unpack(plan.shards().getFirst(), made);
@@ -95,7 +98,9 @@ final class FolderRestore {
         RestoredCopy.mark(own);
       }
     }
-    new MapFile(folder.resolve("map")).write(map);
+    List<Integer> written =
+        plan.shards().stream().filter(this::isWritten).map(ShardCopy::number).toList();
+    new MapFile(folder.resolve("map")).write(RestoredShards.add(map, written));
   }
 
   private boolean isWritten(ShardCopy shard) {

@@ -1,6 +1,8 @@
 package io.trivet.cli.backup;
 
-import io.trivet.server.BackupPlace;
+import io.trivet.storage.disk.FileFailure;
+import io.trivet.storage.repository.BackupManifest;
+import io.trivet.storage.repository.LogArchive;
 import io.trivet.storage.repository.Moment;
 import io.trivet.storage.repository.Repository;
 import io.trivet.storage.repository.RestorePlan;
@@ -8,12 +10,14 @@ import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -60,6 +64,8 @@ public final class MomentOptions {
               + " some of its shards.")
   private boolean keepsPartial;
 
+  @Mixin private KeyOption key = new KeyOption();
+
   /// A time with its zone: one without would mean something else on each machine.
   static final class Time implements ITypeConverter<Instant> {
     @Override
@@ -79,7 +85,7 @@ public final class MomentOptions {
   public RestorePlan choose(String place) throws IOException {
     Moment moment = moment();
     return RestorePlan.choose(
-        new Repository(BackupPlace.open(place)),
+        new Repository(key.open(place)),
         moment,
         backup,
         histories,
@@ -93,6 +99,29 @@ public final class MomentOptions {
     RestorePlan plan = choose(place);
     plan.omissions().forEach(each -> warnings.accept(Words.omission(each)));
     return plan;
+  }
+
+  /// Describes a plan, with a warning if no recovery point was given and the archive has newer WAL.
+  String describe(RestorePlan plan, String place) {
+    return Words.plan(plan)
+        + (moment() instanceof Moment.OfBackup ? archiveWarning(plan.backup(), place) : "");
+  }
+
+  /// An unreadable archive must not prevent the restore of a backup.
+  private String archiveWarning(BackupManifest backup, String place) {
+    try {
+      return new LogArchive(key.open(place))
+          .newerThan(backup).stream()
+              .map(each -> Instant.ofEpochMilli(each.last().timeMs()))
+              .max(Comparator.naturalOrder())
+              .map(end ->
+                  "\nwarning: the archive has newer writes, up to "
+                      + end
+                      + ", which this restore leaves out. To include them, restore with --to-latest")
+              .orElse("");
+    } catch (IOException e) {
+      return "\nwarning: cannot tell whether the archive has newer writes: " + FileFailure.text(e);
+    }
   }
 
   private Moment moment() {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: one.
 public final class Origin {
   private static final int ATTEMPTS = 4;
+  private static final int ANNOUNCE_TIMEOUT_MS = 5_000;
 
   /// For so long a shard may be without a primary.
   private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
@@ -89,6 +90,20 @@ public final class Origin {
         lines.accept(FileFailure.text(e) + "; trying again");
         Pace.sleep(TimeUnit.SECONDS.toNanos(attempt));
       }
+    }
+  }
+
+  /// Tells all copies the time of a complete backup, so that it is known when a primary is down.
+  void announce(long timeMs) {
+    try {
+      SideBySide.require(
+          askInTurn().copies(),
+          copy -> {
+            ask(copy);
+            return copy.call(ANNOUNCE_TIMEOUT_MS, "BACKUP", "DONE", Long.toString(timeMs));
+          });
+    } catch (IOException _) {
+      // A copy that is down learns of the next backup.
     }
   }
 

@@ -3,6 +3,9 @@ package io.trivet.cli.backup;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.raft.NodeId;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapShard;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +61,23 @@ record Primaries(
             ? port.address()
                 + " does not know BACKUP: it is not a Trivet server, or an older release"
             : port.address() + " answers: " + answer);
+  }
+
+  /// The ports of all members that may have data, standbys included; none of a single node.
+  List<ClientPort> copies() throws IOException {
+    if (map.isEmpty()) {
+      return members;
+    }
+    ClusterMap cluster = SlotCoverage.decode(map);
+    List<ClientPort> copies = new ArrayList<>();
+    for (MapShard shard : cluster.shards()) {
+      for (NodeId id : shard.copies()) {
+        ClientPort node = members.get(cluster.nodes().indexOf(cluster.node(id)));
+        int port = node.address().port() + shard.portOffset(id);
+        copies.add(new ClientPort(new ServerAddress(node.address().host(), port), node.login()));
+      }
+    }
+    return copies;
   }
 
   /// The addresses that a node names are those for the way that the client came by.

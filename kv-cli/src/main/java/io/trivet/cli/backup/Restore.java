@@ -77,11 +77,12 @@ public final class Restore implements Callable<Integer> {
           Objects.requireNonNull(spec).commandLine(), "--address needs --dir and --node");
     }
     if (dir != null && !isIntoServer) {
-      new FolderRestore(moment.choose(place), dir, out).run(node, addresses);
+      RestorePlan plan = moment.choose(place);
+      new FolderRestore(plan, moment.describe(plan, place), dir, out).run(node, addresses);
     } else if (isIntoServer && dir == null && node == null) {
       ClientPort target = server.port(into, login);
       RestorePlan plan = moment.choose(place);
-      out.println(Words.plan(plan));
+      out.println(moment.describe(plan, place));
       Pouring pouring =
           new Pouring(
               target,

@@ -67,15 +67,16 @@ final class Actions {
 
   /// Backs everything up, to where the configuration of this node says.
   void backUp(Viewer viewer) throws IOException, Refusal {
-    String place = node.backupPlace();
-    if (place.isEmpty()) {
+    if (node.backupPlace().isEmpty()) {
       throw new Refusal(
           Refusal.CONFLICT,
           "No backup repository is configured. Set backup-to to a directory or s3://BUCKET/PREFIX and restart the node.");
     }
     ClientPort own = viewer.ownPort();
     jobs.begin(
-        "Backup", viewer.user(), out -> out.accept(BackupRun.take(own, place, out).summary()));
+        "Backup",
+        viewer.user(),
+        out -> out.accept(BackupRun.take(own, node.backupStore(), out).summary()));
   }
 
   private static void requireWhole(Picture picture, Picture.Part part) throws Refusal {

@@ -18,8 +18,8 @@ final class BackupChecks {
 
   private BackupChecks() {}
 
-  /// When the data was last backed up, in seconds since 1970; 0 for never, NaN if nobody tells.
-  /// Only the copy that was primary knows, so each shard goes by its newest, and all by the oldest
+  /// When the data was last backed up, in seconds since 1970; 0 for never, NaN if nobody tells. A
+  /// copy that was down does not know, so each shard goes by its newest, and all by the oldest
   /// shard.
   static double lastSeconds(List<Patient> nodes) {
     return lastOfShards(nodes).values().stream().min(Double::compare).orElse(Double.NaN);
@@ -35,7 +35,7 @@ final class BackupChecks {
   static List<Finding> of(List<Patient> nodes, long nowSeconds) {
     List<Finding> found = new ArrayList<>();
     double last = lastSeconds(nodes);
-    String cure = "Run kv backup, and schedule it daily.";
+    String cure = "Run kv backup, and schedule it with backup-every.";
     if (last == 0
         && nodes.stream()
             .anyMatch(

@@ -1,7 +1,9 @@
 package io.trivet.cli.group;
 
+import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.LoginOptions;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,6 +29,17 @@ final class GroupRecover implements Callable<Integer> {
     if (first.members().stream().anyMatch(member -> !member.heading().isEmpty())) {
       throw new IOException("this is a shard of a cluster: run kv cluster recover");
     }
-    return recovery.run(() -> Overview.of(first.again()), System.in);
+    ClientPort named = target.port();
+    List<GroupMember> listed = first.members().stream().map(MemberView::member).toList();
+    RecoveryScope scope = new RecoveryScope();
+    return recovery.run(
+        () -> {
+          Overview overview = Overview.of(first.again());
+          if (named != null) {
+            scope.requireOneGroup(named, listed, overview);
+          }
+          return overview;
+        },
+        System.in);
   }
 }

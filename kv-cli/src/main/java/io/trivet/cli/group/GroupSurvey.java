@@ -30,6 +30,14 @@ public record GroupSurvey(List<MemberView> members) {
   /// @throws IOException if it does not answer or is a single node
   public static GroupSurvey around(ServerAddress address, Login login) throws IOException {
     ClientPort port = new ClientPort(address, login);
+    List<GroupMember> members = listedBy(port);
+    Login named = login.forAddressesOf(() -> NodeInfo.ask(port));
+    return of(members.stream().map(each -> each.withLogin(named)).toList());
+  }
+
+  /// The members in one member's configuration.
+  static List<GroupMember> listedBy(ClientPort port) throws IOException {
+    ServerAddress address = port.address();
     RespValue reply = port.call(TIMEOUT_MS, "CONFIG", "GET", GroupMember.DIRECTIVE);
     if (reply instanceof RespValue.Failure(String message)) {
       throw new IOException(address + " answers: " + message);
@@ -43,8 +51,7 @@ public record GroupSurvey(List<MemberView> members) {
       throw new IOException(
           address + " is a single node, or a cluster node without a shard: it has no group-member");
     }
-    Login named = login.forAddressesOf(() -> NodeInfo.ask(port));
-    return of(GroupMember.parse(words).stream().map(each -> each.withLogin(named)).toList());
+    return GroupMember.parse(words);
   }
 
   /// The member that says it is the primary and serves, of the newest epoch; null if none does.

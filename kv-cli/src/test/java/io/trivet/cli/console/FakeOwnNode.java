@@ -1,6 +1,7 @@
 package io.trivet.cli.console;
 
 import io.trivet.server.web.OwnNode;
+import io.trivet.storage.repository.ObjectStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +39,11 @@ final class FakeOwnNode implements OwnNode {
   @Override
   public String backupPlace() {
     return "";
+  }
+
+  @Override
+  public ObjectStore backupStore() throws IOException {
+    throw new IOException("no repository");
   }
 
   @Override

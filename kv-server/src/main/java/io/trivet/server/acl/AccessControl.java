@@ -1,15 +1,18 @@
 package io.trivet.server.acl;
 
+import io.trivet.raft.peer.PeerSecrets;
 import io.trivet.server.config.BadValueException;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigRewriteException;
 import io.trivet.server.config.DirectiveText;
 import io.trivet.server.config.DurabilityOptions;
+import io.trivet.server.config.SecretFiles;
 import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.reply.CommandError;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +35,7 @@ public final class AccessControl {
 
   private final Config config;
   private final CommandCatalog catalog;
+  private final @Nullable String peerSecret;
   private final DenialLog denials;
   private final LoginBackOff backOff;
   private final Account trusted;
@@ -42,7 +46,9 @@ public final class AccessControl {
   private volatile Users defined = Users.NONE;
   private volatile @Nullable UserKeeper keeper;
 
-  private AccessControl(Config config, CommandCatalog catalog, Clock clock) {
+  private AccessControl(Config config, CommandCatalog catalog, Clock clock) throws IOException {
+    Path secretFile = SecretFiles.path(config.get(SecurityOptions.PEER_SECRET_FILE));
+    this.peerSecret = secretFile == null ? null : SecretFiles.key(secretFile);
     this.config = config;
     this.catalog = catalog;
     this.denials = new DenialLog(() -> config.get(SecurityOptions.ACLLOG_MAX_LEN));
@@ -168,6 +174,13 @@ public final class AccessControl {
   /// Those, and the default user in any case.
   public Users all() {
     return defined.with(ofDefault.user());
+  }
+
+  /// What lets a new node join: the secret of `peer-secret-file`, or else passwords (ADR 0150).
+  public PeerSecrets peerSecrets() {
+    return peerSecret == null
+        ? PeerPasswords.of(all())
+        : new PeerSecrets(List.of(peerSecret), true);
   }
 
   /// What a file has to say. Not what follows from requirepass: that would override it for good.

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,12 +28,13 @@ import org.slf4j.LoggerFactory;
 /// when it is idle, so a history that stands still for two turns has no writer, and one that goes
 /// on has. The log is kept meanwhile; after a reboot or a real disaster the archive is only late.
 ///
-/// Threads: the archiver's.
+/// Threads: the archiver's; [#isGranted] any.
 public final class ArchiveClaim {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveClaim.class);
 
   private static final String FILE = "archive-claim";
   private static final String ANY_HISTORY = "*";
+  private static final String RESTORED = "restored " + ANY_HISTORY;
 
   /// Added to two turns, for a slow store.
   private static final long SLACK_MS = 2_000;
@@ -45,7 +47,7 @@ public final class ArchiveClaim {
   private final Clock clock;
   private final String watched;
   private String note;
-  private boolean isGranted;
+  private volatile boolean isGranted;
   private boolean isWatching;
   private boolean hasRival;
   private long lastReachMs;
@@ -72,7 +74,12 @@ public final class ArchiveClaim {
 
   /// Marks a member's directory as restored from a backup. Durable on return.
   public static void markRestored(Path directory) throws IOException {
-    new FolderStore(directory).put(FILE, ("restored " + ANY_HISTORY).getBytes(UTF_8));
+    new FolderStore(directory).put(FILE, RESTORED.getBytes(UTF_8));
+  }
+
+  /// Whether a member's directory was restored, and has archived nothing since.
+  static boolean isRestored(FolderStore directory) throws IOException {
+    return Arrays.equals(directory.get(FILE), RESTORED.getBytes(UTF_8));
   }
 
   /// Whether this member may write without [#watch].

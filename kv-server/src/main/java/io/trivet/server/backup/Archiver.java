@@ -152,6 +152,11 @@ final class Archiver {
         why);
   }
 
+  /// Whether it has ruled out that another server writes this archive.
+  boolean ownsArchive() {
+    return claim.isGranted();
+  }
+
   /// When the shard's present history began, if it has had another; else 0.
   long lastBreakMs() {
     return lastBreakMs;

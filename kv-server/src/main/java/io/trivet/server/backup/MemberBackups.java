@@ -13,6 +13,7 @@ import io.trivet.server.view.PauseControl;
 import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.repository.Chunk;
 import io.trivet.storage.repository.FolderStore;
+import io.trivet.storage.repository.LogArchive;
 import io.trivet.storage.thread.Background;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +30,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +72,11 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
   private final Map<Long, String> reasons = new ConcurrentHashMap<>();
 
   private final List<ExecutorService> ending = new CopyOnWriteArrayList<>();
+
+  /// Saves announced times. At most one save waits, and that writes the newest.
+  private final ExecutorService saver;
+
+  private volatile @Nullable BackupSchedule schedule;
   private volatile long lastBackupMs;
 
   private MemberBackups(
@@ -82,6 +91,15 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
     this.threads = threads;
     this.folder = folder;
     this.archiver = archiver;
+    this.saver =
+        new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(1),
+            threads,
+            new ThreadPoolExecutor.DiscardPolicy());
     this.hold = new WriteHold(pauses, primacy.clock());
   }
 
@@ -100,7 +118,7 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
       throws IOException {
     Archiver archiver = null;
     if (config.get(BackupOptions.ARCHIVE_LOG)) {
-      Archiver.Place place = () -> Places.open(BackupOptions.repository(config), System.getenv());
+      Archiver.Place place = () -> Places.repository(config);
       place.open();
       archiver =
           new Archiver(
@@ -121,6 +139,36 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
     return backups;
   }
 
+  /// Sets up `backup-every`, before [#start]. In a cluster the primary of shard 1 runs it.
+  ///
+  /// @throws IOException if `backup-to` is invalid
+  public void schedule(Config config, int shard, BackupSchedule.Job job) throws IOException {
+    long everyMs = TimeUnit.SECONDS.toMillis(config.get(BackupOptions.BACKUP_EVERY));
+    if (everyMs > 0 && shard <= LogArchive.MAP_SHARD) {
+      Archiver.Place place = () -> Places.repository(config);
+      place.open();
+      boolean isRestored = ArchiveClaim.isRestored(folder);
+      schedule =
+          new BackupSchedule(
+              place,
+              job,
+              () -> role(isRestored),
+              everyMs,
+              config.get(BackupOptions.BACKUP_KEEP),
+              primacy.clock());
+    }
+  }
+
+  /// A trial copy must neither add to its original's backups nor prune them.
+  private BackupSchedule.Role role(boolean isRestored) {
+    if (!primacy.isPrimary().getAsBoolean() || (archiver != null && !archiver.ownsArchive())) {
+      return BackupSchedule.Role.IDLE;
+    }
+    return archiver == null && isRestored && lastBackupMs == 0
+        ? BackupSchedule.Role.RESTORED
+        : BackupSchedule.Role.ACTIVE;
+  }
+
   /// Begins to archive, and shows its numbers.
   public void start(Metrics metrics) {
     metrics.bind(MetricSpecs.BACKUP_LAST_SUCCESS, () -> lastBackupMs / 1e3);
@@ -132,6 +180,11 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
         MetricSpecs.ARCHIVE_LAST_BREAK, () -> archiver == null ? 0 : archiver.lastBreakMs() / 1e3);
     if (archiver != null) {
       archiver.start(threads);
+    }
+    BackupSchedule planned = schedule;
+    metrics.bind(MetricSpecs.BACKUP_FAILURES, () -> planned == null ? 0 : planned.failures());
+    if (planned != null) {
+      planned.start(threads);
     }
   }
 
@@ -170,6 +223,18 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
   @Override
   public long lastBackupMs() {
     return lastBackupMs;
+  }
+
+  @Override
+  public void noteBackup(long timeMs) {
+    lastBackupMs = timeMs;
+    saver.execute(() -> {
+      try {
+        saveLastBackup();
+      } catch (IOException e) {
+        LOG.warn("cannot save the time of the last backup reason={}", FileFailure.text(e));
+      }
+    });
   }
 
   /// By the seed of its hashes, which is drawn once and is nobody's business.
@@ -237,6 +302,9 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
 
   /// The clients are gone, and the member is about to leave its group. Does not wait.
   public void leave() {
+    if (schedule != null) {
+      schedule.stop();
+    }
     sweep(_ -> false);
     if (archiver != null) {
       archiver.finish();
@@ -248,6 +316,10 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
   public void close() {
     leave();
     ending.forEach(ExecutorService::close);
+    saver.close();
+    if (schedule != null) {
+      schedule.awaitStop();
+    }
     if (archiver != null) {
       archiver.close();
     }
@@ -264,7 +336,11 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
   void backedUp(long timeMs) throws IOException {
     lastBackupMs = timeMs;
     LOG.info("backup taken time={}", Instant.ofEpochMilli(timeMs));
-    folder.put(LAST_BACKUP, (timeMs + "\n").getBytes(StandardCharsets.US_ASCII));
+    saveLastBackup();
+  }
+
+  private void saveLastBackup() throws IOException {
+    folder.put(LAST_BACKUP, (lastBackupMs + "\n").getBytes(StandardCharsets.US_ASCII));
   }
 
   private static Reply take(Step step, OpenCopy copy) {

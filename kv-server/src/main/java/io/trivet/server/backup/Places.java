@@ -1,13 +1,20 @@
 package io.trivet.server.backup;
 
+import io.trivet.server.config.BackupOptions;
+import io.trivet.server.config.Config;
+import io.trivet.server.config.SecretFiles;
 import io.trivet.storage.repository.FolderStore;
+import io.trivet.storage.repository.KeyCheckedStore;
 import io.trivet.storage.repository.ObjectStore;
+import io.trivet.storage.repository.RepositoryKey;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Where backups may go: a folder, or `s3://BUCKET/PREFIX`.
 public final class Places {
@@ -15,7 +22,23 @@ public final class Places {
 
   private Places() {}
 
-  /// The store at a place. Nothing is made or asked there yet.
+  /// The repository of `backup-to` and `backup-key-file`.
+  public static ObjectStore repository(Config config) throws IOException {
+    return repository(
+        BackupOptions.repository(config),
+        SecretFiles.path(config.get(BackupOptions.BACKUP_KEY_FILE)));
+  }
+
+  /// A repository, with the credentials of this process. Its first request checks the key.
+  ///
+  /// @param keyFile null for a plain repository
+  public static ObjectStore repository(String place, @Nullable Path keyFile) throws IOException {
+    return new KeyCheckedStore(
+        open(place, System.getenv()),
+        keyFile == null ? null : new RepositoryKey(SecretFiles.key(keyFile), new SecureRandom()));
+  }
+
+  /// The raw store at a place. Nothing is made or asked there yet.
   ///
   /// @param environment the variables of the process, for S3. The AWS SDK reads those for
   ///   credentials from the process itself

@@ -78,6 +78,7 @@ public final class ConfigLoader {
 
   private Config finish(ConfigSource source) throws ConfigException {
     ConfigValues unwritten = ConfigValues.defaults();
+    SecretFiles.check(values, problems);
     String password = passwordOfFile();
     if (values.get(SecurityOptions.REQUIREPASS).isEmpty() && !password.isEmpty()) {
       values = values.with(SecurityOptions.REQUIREPASS, password);

@@ -23,9 +23,7 @@ final class ConfigRelations {
           "aclfile, user",
           "users must be defined in one file: move the user lines into the aclfile");
     }
-    if (values.get(BackupOptions.ARCHIVE_LOG) && values.get(BackupOptions.BACKUP_TO).isEmpty()) {
-      problems.add("archive-log", "backup-to is missing; it names the repository for the archive");
-    }
+    BackupOptions.check(values, problems);
     DurabilityOptions.check(values, problems);
     new GroupRelations(values, places, problems).check();
     if (values.get(ClusterOptions.CLUSTER_ENABLED)) {

@@ -156,6 +156,9 @@ public final class DurabilityOptions {
     if (values.get(BackupOptions.ARCHIVE_LOG)) {
       problems.add("persistence, archive-log", "with persistence none there is no WAL to archive");
     }
+    if (values.get(BackupOptions.BACKUP_EVERY) > 0) {
+      problems.add("persistence, backup-every", "backups are not possible with persistence none");
+    }
     int peerVersion = values.get(GroupOptions.MAX_PEER_VERSION);
     if (peerVersion != 0 && peerVersion < PeerVersions.WITH_RECOVERY) {
       problems.add("persistence, max-peer-version", "persistence none needs peer version 3");

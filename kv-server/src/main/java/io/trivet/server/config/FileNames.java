@@ -16,10 +16,13 @@ final class FileNames {
   /// The options, besides `dir`, that name a file in UTF-8.
   static final List<Option<String>> IN_UTF_8 =
       List.of(
+          BackupOptions.BACKUP_KEY_FILE,
+          BackupOptions.BACKUP_PASSWORD_FILE,
           NetworkOptions.UNIX_SOCKET,
           ObservabilityOptions.LOGFILE,
           ProcessOptions.PIDFILE,
           SecurityOptions.ACLFILE,
+          SecurityOptions.PEER_SECRET_FILE,
           SecurityOptions.REQUIREPASS_FILE);
 
   /// Those that also take Latin-1, as they did in earlier releases.

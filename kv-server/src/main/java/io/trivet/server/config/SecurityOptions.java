@@ -25,6 +25,13 @@ public final class SecurityOptions {
           .means(
               "File whose first line is the password, for secrets supplied by a service manager"
                   + " or container. requirepass takes precedence.");
+  public static final Option<String> PEER_SECRET_FILE =
+      text("peer-secret-file")
+          .byDefault("")
+          .means(
+              "File with the secret that a new node needs to join, instead of an administrator's"
+                  + " password: one line of at least 32 random characters, the same on all nodes."
+                  + " Unlike password hashes, it is in no backup.");
   public static final Option<Permission> ENABLE_DEBUG_COMMAND =
       choice("enable-debug-command", Permission.class)
           .byDefault(Permission.NO)
@@ -79,6 +86,7 @@ public final class SecurityOptions {
         List.of(
             REQUIREPASS,
             REQUIREPASS_FILE,
+            PEER_SECRET_FILE,
             USER,
             ACLFILE,
             ACL_PUBSUB_DEFAULT,

@@ -105,7 +105,9 @@ public final class MetricSpecs {
   public static final MetricSpec BACKUP_LAST_SUCCESS =
       gauge(
           "trivet_backup_last_success_timestamp_seconds",
-          "Time of the last backup taken from this member; 0 if there was none.");
+          "Time of the last backup that this member knows of; 0 if there is none.");
+  public static final MetricSpec BACKUP_FAILURES =
+      counter("trivet_backup_failures_total", "Failed scheduled backups and prunes.");
   public static final MetricSpec ARCHIVE_LAG =
       gauge(
           "trivet_archive_lag_seconds",
@@ -519,6 +521,7 @@ public final class MetricSpecs {
             Scope.DATA,
             List.of(
                 BACKUP_LAST_SUCCESS,
+                BACKUP_FAILURES,
                 ARCHIVE_LAG,
                 ARCHIVE_LAG_BYTES,
                 ARCHIVE_FAILURES,

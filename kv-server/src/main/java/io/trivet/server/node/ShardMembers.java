@@ -102,6 +102,7 @@ final class ShardMembers implements MemberRunner {
   /// Starts the members that the map gives this node, without waiting for them.
   void begin(ClusterMap map, Peering peering) throws IOException {
     ConversionStart.awaitData(config, map, table.self());
+    RestoreStart.awaitData(config, map, table.self());
     var clients =
         new MaxClientsShare(config, DescriptorLimit.ofProcess(), node.shares().connections());
     var thread =

@@ -2,19 +2,16 @@ package io.trivet.server.node;
 
 import io.trivet.server.acl.AccessControl;
 import io.trivet.server.acl.Account;
+import io.trivet.server.backup.Places;
 import io.trivet.server.config.BackupOptions;
 import io.trivet.server.config.Config;
-import io.trivet.server.config.GroupSettings;
-import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.ObservabilityOptions;
 import io.trivet.server.config.SecurityOptions;
-import io.trivet.server.config.TlsOptions;
-import io.trivet.server.member.Settings;
-import io.trivet.server.tls.SocketTls;
+import io.trivet.server.member.Loopback;
 import io.trivet.server.web.OwnNode;
+import io.trivet.storage.repository.ObjectStore;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -27,19 +24,12 @@ record SiteNode(Config config, AccessControl access) implements OwnNode {
 
   @Override
   public InetSocketAddress address() throws IOException {
-    int port = config.get(isTls() ? TlsOptions.TLS_PORT : NetworkOptions.PORT);
-    List<InetSocketAddress> bound = Settings.peerAddresses(config, port);
-    if (port == 0 || bound.isEmpty()) {
-      throw new IOException("the console needs port or tls-port, and this node has neither");
-    }
-    return bound.getFirst().getAddress().isAnyLocalAddress()
-        ? new InetSocketAddress(InetAddress.getLoopbackAddress(), port)
-        : bound.getFirst();
+    return Loopback.address(config);
   }
 
   @Override
   public @Nullable SSLContext tls() throws IOException {
-    return isTls() ? SocketTls.clientContext(config) : null;
+    return Loopback.tls(config);
   }
 
   @Override
@@ -58,6 +48,11 @@ record SiteNode(Config config, AccessControl access) implements OwnNode {
   }
 
   @Override
+  public ObjectStore backupStore() throws IOException {
+    return Places.repository(config);
+  }
+
+  @Override
   public boolean isLoginRequired() {
     return access.isLoginRequired();
   }
@@ -66,9 +61,5 @@ record SiteNode(Config config, AccessControl access) implements OwnNode {
   public boolean isPasswordOf(String user, byte[] password) {
     Account account = access.logIn(user, Bytes.of(password));
     return account != null && !account.user().needsNoPassword();
-  }
-
-  private boolean isTls() {
-    return GroupSettings.isKnownByTlsPort(config);
   }
 }

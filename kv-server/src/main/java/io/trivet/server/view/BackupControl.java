@@ -35,6 +35,9 @@ public interface BackupControl {
         public void sweep(LongPredicate isConnected) {}
 
         @Override
+        public void noteBackup(long timeMs) {}
+
+        @Override
         public long lastBackupMs() {
           return 0;
         }
@@ -146,7 +149,10 @@ public interface BackupControl {
   /// Ends the copies of clients that are gone or hang, and those that the disk cannot spare.
   void sweep(LongPredicate isConnected);
 
-  /// The moment of the last backup that was taken from this member; 0 if there was none.
+  /// Records the time of a backup that may have been taken from another copy. Does not block.
+  void noteBackup(long timeMs);
+
+  /// The time of the last backup that this member knows of; 0 if there is none.
   long lastBackupMs();
 
   /// Tells this member's data from that of others; a restart and a restore keep it.

@@ -1,5 +1,6 @@
 package io.trivet.server.web;
 
+import io.trivet.storage.repository.ObjectStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -30,6 +31,9 @@ public interface OwnNode {
 
   /// Where its configuration wants backups; empty if it names no place.
   String backupPlace();
+
+  /// Opens that repository, with the configured key.
+  ObjectStore backupStore() throws IOException;
 
   /// Whether clients have to say who they are.
   boolean isLoginRequired();

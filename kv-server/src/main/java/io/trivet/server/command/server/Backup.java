@@ -4,6 +4,7 @@ import static io.trivet.server.command.Arguments.int64;
 
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapText;
+import io.trivet.server.command.Answer;
 import io.trivet.server.command.Argument;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
@@ -27,6 +28,7 @@ import io.trivet.storage.repository.FrameMark;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// BACKUP: the steps in which `kv backup` takes a copy of a primary. The copy is the connection's,
 /// and ends with it.
@@ -42,6 +44,7 @@ final class Backup {
   private static final Int64Arg FILE = upTo("file", Integer.MAX_VALUE);
   private static final Int64Arg CHUNK = upTo("chunk", Integer.MAX_VALUE);
   private static final Int64Arg OFFSET = upTo("offset", Long.MAX_VALUE);
+  private static final Int64Arg TIME = upTo("unix-time-milliseconds", 1L << 48).optional();
   private static final Int64Arg BYTES =
       int64("bytes").between(1, MOST_BYTES, ErrorText.BACKUP_RANGE);
 
@@ -59,7 +62,9 @@ final class Backup {
                   Backup::digest,
                   FIRST_SLOT,
                   LAST_SLOT),
-              step("DONE", "Tells that the copy has become a backup.", Backup::done),
+              subcommand("DONE", "Tells that the copy has become a backup.", "O(1)")
+                  .arguments(TIME)
+                  .deferredHandler(Backup::done, (_, _) -> Reply.error(ErrorText.NOT_IN_MULTI)),
               step("FRAMES", "Gives the next bytes of the copy's log.", Backup::frames, BYTES),
               Help.of("BACKUP", "7.2.0", CommandGroup.SERVER),
               step("HOLD", "Holds writes back until the cut, a second at most.", Backup::hold),
@@ -216,11 +221,20 @@ final class Backup {
     return copy -> bulk(copy.read(file, offset, bytes));
   }
 
-  private static BackupControl.Step done(Call call, SessionAccess session) {
-    return copy -> {
-      copy.done();
+  /// With a time it needs no copy: that is how standbys learn of a backup.
+  private static @Nullable Reply done(Call call, SessionAccess session, Answer answer) {
+    BackupControl backups = session.server().backups();
+    if (call.has(TIME)) {
+      backups.noteBackup(call.get(TIME));
       return Reply.OK;
-    };
+    }
+    BackupControl.Step step =
+        copy -> {
+          copy.done();
+          return Reply.OK;
+        };
+    var _ = backups.submit(session.id(), step).thenAccept(answer::give);
+    return null;
   }
 
   private static Reply bulk(byte[] bytes) {

@@ -1,0 +1,63 @@
+package io.trivet.server.member;
+
+import io.trivet.server.config.BackupOptions;
+import io.trivet.server.config.Config;
+import io.trivet.server.config.DirectiveText;
+import io.trivet.server.config.GroupSettings;
+import io.trivet.server.config.NetworkOptions;
+import io.trivet.server.config.SecretFiles;
+import io.trivet.server.config.SecurityOptions;
+import io.trivet.server.config.TlsOptions;
+import io.trivet.server.tls.SocketTls;
+import io.trivet.server.web.BackupClient;
+import io.trivet.storage.repository.BackupManifest;
+import io.trivet.storage.repository.ObjectStore;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.ServiceLoader;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// How clients inside the process, the console and scheduled backups, reach a node or a member.
+public final class Loopback {
+  private Loopback() {}
+
+  /// See [io.trivet.server.web.OwnNode#address].
+  public static InetSocketAddress address(Config config) throws IOException {
+    int port =
+        config.get(
+            GroupSettings.isKnownByTlsPort(config) ? TlsOptions.TLS_PORT : NetworkOptions.PORT);
+    List<InetSocketAddress> bound = Settings.peerAddresses(config, port);
+    if (port == 0 || bound.isEmpty()) {
+      throw new IOException(
+          "the console and backup-every need port or tls-port, and this node has neither");
+    }
+    return bound.getFirst().getAddress().isAnyLocalAddress()
+        ? new InetSocketAddress(InetAddress.getLoopbackAddress(), port)
+        : bound.getFirst();
+  }
+
+  /// See [io.trivet.server.web.OwnNode#tls].
+  public static @Nullable SSLContext tls(Config config) throws IOException {
+    return GroupSettings.isKnownByTlsPort(config) ? SocketTls.clientContext(config) : null;
+  }
+
+  /// Takes a backup as `backup-user`.
+  static BackupManifest backUp(Config config, ObjectStore store) throws IOException {
+    Path file = SecretFiles.path(config.get(BackupOptions.BACKUP_PASSWORD_FILE));
+    var source =
+        new BackupClient.Source(
+            address(config),
+            tls(config),
+            DirectiveText.unicode(config.get(BackupOptions.BACKUP_USER)),
+            file == null ? config.get(SecurityOptions.REQUIREPASS) : SecretFiles.password(file),
+            config.get(SecurityOptions.RENAME_COMMAND));
+    return ServiceLoader.load(BackupClient.class)
+        .findFirst()
+        .orElseThrow(() -> new IOException("kv-cli is not on the class path"))
+        .take(source, store);
+  }
+}
