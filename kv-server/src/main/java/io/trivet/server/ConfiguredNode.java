@@ -12,6 +12,7 @@ import io.trivet.server.config.PeerProtection;
 import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.process.Machine;
 import io.trivet.server.tls.CertificateEnd;
+import io.trivet.server.tls.TlsEnforcement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,6 +50,7 @@ public record ConfiguredNode(
     } catch (ConfigException e) {
       throw new IOException(e.getMessage(), e);
     }
+    config.setTlsClusterEnforced(TlsEnforcement.isRecorded(config));
     long endMs = 0;
     String tlsProblem = "";
     try {

@@ -1,8 +1,13 @@
 package io.trivet.server;
 
+import io.trivet.server.config.DirectiveText;
 import io.trivet.server.config.FileText;
+import io.trivet.server.tls.Identity;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.KeyStore.PrivateKeyEntry;
+import java.security.cert.X509Certificate;
+import org.jspecify.annotations.Nullable;
 
 /// A file with a password or a key, for tools: they must find in it what the server finds.
 public final class SecretFile {
@@ -18,5 +23,16 @@ public final class SecretFile {
   /// The same for a file in the PEM format, in which anything may surround the blocks, NULs too.
   public static String readPem(Path file) throws IOException {
     return FileText.readPem(file);
+  }
+
+  /// A certificate chain with its private key, in any format that the server reads.
+  ///
+  /// @param passwordFile whose first line is the key's password; null for none
+  /// @throws IOException if a file cannot be used; the message then names it
+  public static PrivateKeyEntry readKey(Path certificate, Path key, @Nullable Path passwordFile)
+      throws IOException {
+    String password = passwordFile == null ? "" : read(passwordFile).lines().findFirst().orElse("");
+    Identity identity = Identity.load(certificate, key, DirectiveText.unicodeOrLatin1(password));
+    return new PrivateKeyEntry(identity.key(), identity.chain().toArray(X509Certificate[]::new));
   }
 }

@@ -10,6 +10,7 @@ import io.trivet.it.process.KvCall;
 import io.trivet.it.process.KvCommand;
 import io.trivet.it.process.NodeProcess;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.jraft.TestAuthority;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -108,6 +109,28 @@ final class ReleasedUpgradeIT {
       awaitNewestVersion();
       NODES.forEach(this::expectRequestsAcrossShards);
       grow();
+      assertThat(load.lost()).isEmpty();
+    }
+  }
+
+  @Test
+  void tlsClusterWhichTheReleaseIgnoresTakesEffectAfterTheUpgrade() throws IOException {
+    TestAuthority authority = TestAuthority.named("cluster");
+    authority.write(folder.resolve("ca.crt"));
+    authority.issue("any-name").write(folder, "node");
+    cluster.options(
+        "--tls-cluster=yes",
+        "--tls-ca-cert-file=" + folder.resolve("ca.crt"),
+        "--tls-cert-file=" + folder.resolve("node.crt"),
+        "--tls-key-file=" + folder.resolve("node.key"));
+    create("b8b2bd16");
+    try (ClusterLoad load = new ClusterLoad(client(), "upgrade")) {
+      NODES.forEach(node -> upgrade(node, () -> load.awaitMore(100)));
+      awaitNewestVersion();
+      NODES.forEach(
+          node -> until(node, jedis -> jedis.info("server").contains("peer_protection:tls")));
+      NODES.forEach(this::expectRequestsAcrossShards);
+      load.awaitMore(100);
       assertThat(load.lost()).isEmpty();
     }
   }

@@ -199,8 +199,7 @@ final class NodeChecks {
 
   private void certificate() {
     double seconds = node.certificateSeconds();
-    String cure =
-        "Renew it, then CONFIG SET tls-cert-file: after expiry, open connections keep working but new ones fail.";
+    String cure = "Renew it: after expiry, open connections keep working but new ones fail.";
     if (seconds <= 0) {
       problem("certificate", "has one that expired %s ago".formatted(time(-seconds)), cure);
     } else if (seconds < CERTIFICATE_NOTICE_SECONDS) {

@@ -33,7 +33,7 @@ final class PeerPortChecks {
           open(
               node,
               "it has no password",
-              "Set requirepass or ACL users on all nodes, or tls-replication yes." + UNTIL_THEN);
+              "Set requirepass or ACL users on all nodes, or tls-cluster yes." + UNTIL_THEN);
       case "held_back" ->
           open(
               node,

@@ -16,6 +16,7 @@ final class SettingChecks {
               Stream.of(
                   "persistence",
                   "tls-replication",
+                  "tls-cluster",
                   "group-lease-ms",
                   "group-promise-ms",
                   "group-election-timeout-ms"),
@@ -73,11 +74,20 @@ final class SettingChecks {
   private static void check(Patient node, List<Finding> found) {
     String id = node.id();
     found.addAll(ofPolicy(id, node.setting("write-policy"), node.setting("min-in-sync")));
-    if (number(node.setting("tls-port")) > 0 && node.setting("tls-replication").equals("no")) {
+    if (node.setting("tls-cluster").equals("yes")) {
+      if (node.setting("tls-replication").equals("no")
+          && !node.field(PeerPortChecks.PROTECTION).equals("tls")) {
+        found.add(
+            warning(
+                id + " has tls-cluster, but still allows plain text between nodes",
+                "Upgrade and start all nodes with tls-cluster yes and trusted certificates; the node's log says what is missing."));
+      }
+    } else if (number(node.setting("tls-port")) > 0
+        && node.setting("tls-replication").equals("no")) {
       found.add(
           warning(
               id + " has tls-port without tls-replication",
-              "Data that clients send over TLS is replicated in plain text: set tls-replication yes on all nodes."));
+              "Data that clients send over TLS is replicated in plain text: set tls-cluster yes on all nodes."));
     }
     if (number(node.setting("group-election-timeout-ms"))
         > number(node.setting("group-promise-ms"))) {

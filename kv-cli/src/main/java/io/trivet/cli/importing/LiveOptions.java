@@ -63,6 +63,12 @@ final class LiveOptions {
   @Option(names = "--source-key", paramLabel = "FILE", description = "--key for the source.")
   private @Nullable Path key;
 
+  @Option(
+      names = "--source-key-pass-file",
+      paramLabel = "FILE",
+      description = "--key-pass-file for the source.")
+  private @Nullable Path keyPasswordFile;
+
   /// The server that a source names; null if it names files.
   ///
   /// @throws IllegalArgumentException if it is malformed, or does not go with the options
@@ -88,7 +94,8 @@ final class LiveOptions {
             ? Bytes.utf8(System.getenv().getOrDefault(PASSWORD_VARIABLE, ""))
             : Login.ofFile(passwordFile).password();
     boolean isSecure = authorities != null || certificate != null;
-    return new Login(password).over(isSecure ? Tls.of(authorities, certificate, key) : null);
+    return new Login(password)
+        .over(isSecure ? Tls.of(authorities, certificate, key, keyPasswordFile) : null);
   }
 
   boolean scans() {

@@ -22,11 +22,14 @@ public final class TlsOptions {
   @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate.")
   private @Nullable Path certificate;
 
-  @Option(
-      names = "--key",
-      paramLabel = "FILE",
-      description = "Private key of --cert, in PKCS #8 format.")
+  @Option(names = "--key", paramLabel = "FILE", description = "Private key of --cert.")
   private @Nullable Path key;
+
+  @Option(
+      names = "--key-pass-file",
+      paramLabel = "FILE",
+      description = "File whose first line is the password of --key.")
+  private @Nullable Path keyPasswordFile;
 
   /// What was asked for; null for plain text.
   ///
@@ -35,8 +38,11 @@ public final class TlsOptions {
     if (key != null && certificate == null) {
       throw new IOException("--key needs --cert");
     }
+    if (keyPasswordFile != null && certificate == null) {
+      throw new IOException("--key-pass-file needs --cert");
+    }
     return isOn || authorities != null || certificate != null
-        ? Tls.of(authorities, certificate, key)
+        ? Tls.of(authorities, certificate, key, keyPasswordFile)
         : null;
   }
 }

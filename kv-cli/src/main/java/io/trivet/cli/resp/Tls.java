@@ -10,6 +10,8 @@ import java.io.InputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.KeyStore.PrivateKeyEntry;
+import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -40,6 +42,18 @@ public final class Tls {
   /// @throws IOException if one cannot be used; the message names it
   public static Tls of(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key)
       throws IOException {
+    return of(authorities, certificate, key, null);
+  }
+
+  /// The same for a key that may be encrypted.
+  ///
+  /// @param keyPasswordFile whose first line is the key's password; null for none
+  public static Tls of(
+      @Nullable Path authorities,
+      @Nullable Path certificate,
+      @Nullable Path key,
+      @Nullable Path keyPasswordFile)
+      throws IOException {
     SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
     if (authorities != null) {
       try {
@@ -49,13 +63,9 @@ public final class Tls {
       }
     }
     if (certificate != null) {
-      Path keyFile = key == null ? certificate : key;
-      try {
-        builder.keyManager(text(certificate), text(keyFile));
-      } catch (IllegalArgumentException e) {
-        throw new IOException(
-            "%s with the key in %s: %s".formatted(certificate, keyFile, e.getMessage()), e);
-      }
+      PrivateKeyEntry own =
+          SecretFile.readKey(certificate, key == null ? certificate : key, keyPasswordFile);
+      builder.keyManager(own.getPrivateKey(), (X509Certificate[]) own.getCertificateChain());
     }
     return new Tls(((JdkSslContext) builder.build()).context(), "");
   }

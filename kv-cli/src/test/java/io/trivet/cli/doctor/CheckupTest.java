@@ -150,6 +150,7 @@ final class CheckupTest {
           info    | cluster_transactions_overdue                | 0       | 2       | PROBLEM  transactions: n1 has a prepared transaction
           info    | cluster_transaction_prefix0 | prefix=job:*:,requests=999 | prefix=job:*:,requests=1000 | advice   hash tags: 1000 transactions in the last two minutes used keys of several shards that start with job:*:
           setting | tls-port                                    | 0       | 6380    | warning  settings: n1 has tls-port without
+          setting | tls-cluster                                 | no      | yes     | warning  settings: n1 has tls-cluster, but still allows plain text
           setting | cluster-replica-no-failover                 | no      | yes     | warning  settings: n1 has cluster-replica-no-failover
           setting | replica-priority                            | 1       | 0       | warning  settings: n1 has replica-priority 0
           setting | group-election-timeout-ms                   | 500     | 501     | warning  settings: n1 has group-election-timeout-ms above

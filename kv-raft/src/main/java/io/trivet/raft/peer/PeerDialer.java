@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.peer.OutboundHandshake.Accepted;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Makes every connection to a peer, for all protocols: name, TCP, TLS, handshake.
 ///
 /// A node of peer version 1 or 2 closes a connection that begins with the handshake. While the
-/// [PeerGuard] allows it, the dialer then connects again without one.
+/// [PeerGuard] allows it, the dialer then connects again without one. Likewise it connects again
+/// without TLS while [PeerTls#allowsPlainText].
 ///
 /// Threads: any; nothing waits.
 public final class PeerDialer {
@@ -36,6 +38,7 @@ public final class PeerDialer {
   private final @Nullable PeerGuard guard;
   private final PeerNames names;
   private final Consumer<Channel> registry;
+  private final PlainTextPeers plainTextPeers = new PlainTextPeers();
 
   /// A connection to each older node. While it is open the node has not been upgraded, and is
   /// spared further handshakes, each of which it would log.
@@ -74,7 +77,7 @@ public final class PeerDialer {
       EventLoop loop, InetSocketAddress peer, int connectMs, CompletableFuture<Channel> result) {
     NodeAddress configured = new NodeAddress(peer.getHostString(), peer.getPort());
     if (guard == null) {
-      open(loop, peer, channel -> secureTo(peer, channel), connectMs, result);
+      negotiate(loop, peer, channel -> secureTo(peer, channel), connectMs, result);
       return;
     }
     NodeId node = guard.memberAt(configured);
@@ -187,7 +190,72 @@ public final class PeerDialer {
             tls.connectingToAny(channel, unresolved(at));
           }
         };
-    open(loop, unresolved(at), securing, connectMs, result);
+    negotiate(loop, unresolved(at), securing, connectMs, result);
+  }
+
+  /// As [#open], and never falls back to plain text.
+  void openWithTls(
+      EventLoop loop,
+      NodeAddress peer,
+      NodeAddress at,
+      int connectMs,
+      CompletableFuture<Channel> result) {
+    open(
+        loop,
+        unresolved(at),
+        watched(channel -> secureTo(unresolved(peer), channel), at),
+        connectMs,
+        result);
+  }
+
+  PlainTextPeers plainTextPeers() {
+    return plainTextPeers;
+  }
+
+  private void negotiate(
+      EventLoop loop,
+      InetSocketAddress peer,
+      Consumer<Channel> securing,
+      int connectMs,
+      CompletableFuture<Channel> result) {
+    if (!mayFallBack()) {
+      open(loop, peer, securing, connectMs, result);
+      return;
+    }
+    NodeAddress at = new NodeAddress(peer.getHostString(), peer.getPort());
+    Consumer<Channel> plain = channel -> plainTextPeers.dialed(channel, at);
+    if (plainTextPeers.contains(at)) {
+      open(loop, peer, plain, connectMs, result);
+      return;
+    }
+    CompletableFuture<Channel> secured = new CompletableFuture<>();
+    var _ =
+        secured.whenComplete((channel, failure) -> {
+          if (failure == null) {
+            closeUnlessTaken(channel, result);
+            result.complete(channel);
+          } else if (isTlsRefusal(failure) && mayFallBack()) {
+            open(loop, peer, plain, connectMs, result);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
+    open(loop, peer, watched(securing, at), connectMs, secured);
+  }
+
+  private boolean mayFallBack() {
+    return tls != null && tls.allowsPlainText();
+  }
+
+  /// A slow peer is no reason to give up encryption.
+  private static boolean isTlsRefusal(Throwable failure) {
+    return failure instanceof SSLException
+        && !(failure.getCause() instanceof SslHandshakeTimeoutException);
+  }
+
+  private Consumer<Channel> watched(Consumer<Channel> securing, NodeAddress at) {
+    return securing.andThen(
+        channel -> channel.pipeline().addLast(plainTextPeers.rejectionWatch(at)));
   }
 
   private void secureTo(InetSocketAddress peer, Channel channel) {
@@ -196,7 +264,7 @@ public final class PeerDialer {
     }
   }
 
-  private static InetSocketAddress unresolved(NodeAddress address) {
+  static InetSocketAddress unresolved(NodeAddress address) {
     return InetSocketAddress.createUnresolved(address.host(), address.port());
   }
 
@@ -296,7 +364,7 @@ public final class PeerDialer {
         });
   }
 
-  private static void close(Channel channel) {
+  static void close(Channel channel) {
     var _ = channel.close();
   }
 }

@@ -56,6 +56,7 @@ public final class PeerGuard {
 
   private final ChannelGroup oldConnections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private volatile boolean wasReached;
+  private volatile int agreedVersion;
 
   /// The guard of one start of a node.
   ///
@@ -104,11 +105,17 @@ public final class PeerGuard {
   /// The whole cluster or group has committed this peer version. From version 3 on the old
   /// handshake is refused for good, and connections that were made with it are closed.
   public synchronized void agreedOn(int peerVersion) {
+    agreedVersion = Math.max(agreedVersion, peerVersion);
     if (peerVersion >= PeerVersions.WITH_RECOVERY && known.stage() != Stage.UPGRADED) {
       known.upgraded();
       LOG.info("the old peer handshake is refused from now on peerVersion={}", peerVersion);
       var _ = oldConnections.close();
     }
+  }
+
+  /// The highest version given to [#agreedOn]; 0 before the first.
+  int agreedVersion() {
+    return agreedVersion;
   }
 
   /// The map has changed: cuts off the nodes that it no longer has.

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +49,8 @@ public final class PeerPort implements AutoCloseable {
   private final List<PeerProtocol> first;
   private volatile int mostConnections;
   private @Nullable Future<?> searching;
+  private @Nullable Future<?> rollingOutTls;
+  private final AtomicBoolean hasLoggedTls = new AtomicBoolean();
   private final ChannelGroup peers = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
   private final Set<Channel> counted = ConcurrentHashMap.newKeySet();
   private final PendingConnections pending = new PendingConnections();
@@ -78,9 +82,21 @@ public final class PeerPort implements AutoCloseable {
                 isMember -> admit(channel, isMember ? ofMembers : ofSeekers));
     return List.of(
         PeerProtocol.of(HandshakeMessage.MAGIC, handshake),
+        new PeerProtocol(begins -> begins >>> 24 == PeerTls.FIRST_BYTE, this::refuseTls),
         new PeerProtocol(
             begins -> ofMembers.stream().anyMatch(each -> each.beginning().test(begins)),
             channel -> acceptOld(guard, channel)));
+  }
+
+  /// Logs only once, because peers with `tls-cluster` keep trying.
+  private void refuseTls(Channel channel) {
+    if (!hasLoggedTls.getAndSet(true)) {
+      LOG.warn(
+          "a peer tried TLS, which this node does not use. Give all nodes the same tls-cluster and"
+              + " tls-replication remote={}",
+          SocketText.of(channel.remoteAddress()));
+    }
+    var _ = channel.close();
   }
 
   private void acceptOld(PeerGuard guard, Channel channel) {
@@ -111,6 +127,7 @@ public final class PeerPort implements AutoCloseable {
     PeerPort port = new PeerPort(transport, protocols, parties * CONNECTIONS);
     port.listen(address);
     port.search();
+    port.rollOutTls();
     return port;
   }
 
@@ -123,6 +140,18 @@ public final class PeerPort implements AutoCloseable {
       PeerSearch search = new PeerSearch(guard, discovery, transport.dialer(), loop);
       searching =
           loop.scheduleWithFixedDelay(search::round, 0, PeerSearch.ROUND_MS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void rollOutTls() {
+    PeerGuard guard = transport.guard();
+    PeerTls tls = transport.tls();
+    if (guard != null && tls != null) {
+      EventLoop loop = transport.eventLoop().next();
+      TlsRollout rollout = new TlsRollout(transport, guard, tls, loop);
+      rollingOutTls =
+          loop.scheduleWithFixedDelay(
+              rollout::round, TlsRollout.ROUND_MS, TlsRollout.ROUND_MS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -163,6 +192,9 @@ public final class PeerPort implements AutoCloseable {
   public void close() {
     if (searching != null) {
       searching.cancel(false);
+    }
+    if (rollingOutTls != null) {
+      rollingOutTls.cancel(false);
     }
     listening.forEach(open -> open.close().awaitUninterruptibly(CLOSE_MS));
     peers.close().awaitUninterruptibly(CLOSE_MS);
@@ -207,6 +239,14 @@ public final class PeerPort implements AutoCloseable {
 
   private void admit(Channel channel, List<PeerProtocol> protocols) {
     pending.remove(channel);
+    PeerTls tls = transport.tls();
+    if (tls != null && channel.pipeline().get(SslHandler.class) == null) {
+      transport.dialer().plainTextPeers().accepted(channel);
+      if (!tls.allowsPlainText()) { // it connected before TLS was enforced
+        var _ = channel.close();
+        return;
+      }
+    }
     await(channel, protocols);
   }
 

@@ -43,7 +43,8 @@ public enum PeerRefusal {
           + " upgraded, give it max-peer-version 2 until they are"),
   CLOSED(
       "the other end closed the connection. It may be stopping; otherwise check that"
-          + " tls-replication is the same on both nodes and that it offers peer version 3. To add an"
+          + " tls-replication and tls-cluster are the same on both nodes"
+          + " and that it offers peer version 3. To add an"
           + " empty node before all others are upgraded, give it max-peer-version 2 until they are"),
   TIMEOUT("the other end did not complete the handshake in time. Check its load and the network"),
   MALFORMED("the other end does not speak the peer protocol. Check the address and port");

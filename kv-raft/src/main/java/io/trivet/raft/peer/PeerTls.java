@@ -12,6 +12,16 @@ import java.net.InetSocketAddress;
 ///
 /// Threads: any.
 public interface PeerTls {
+  /// The record type with which a TLS connection starts, and no peer protocol does.
+  int FIRST_BYTE = 0x16;
+
+  /// Whether peers without TLS are still served. [#accepting] then lets plain text through.
+  default boolean allowsPlainText() {
+    return false;
+  }
+
+  /// Reports that plain text is no longer needed. May wait for the disk.
+  default void allPeersUseTls() {}
 
   /// Secures a connection that was accepted: any member may be at the other end.
   void accepting(Channel channel);

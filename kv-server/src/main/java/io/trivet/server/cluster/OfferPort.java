@@ -73,9 +73,14 @@ public final class OfferPort implements AutoCloseable {
     while (!listening.isClosed()) {
       try (Socket plain = listening.accept()) {
         plain.setSoTimeout(PATIENCE_MS);
-        Socket socket = SocketTls.fromPeer(config, plain);
-        if (receives(socket, token)) {
-          send(socket, CONFIRMATION);
+        int first = plain.getInputStream().read();
+        Socket secure = SocketTls.fromPeer(config, plain, first);
+        if (secure != null && receives(secure, token)) {
+          send(secure, CONFIRMATION);
+        } else if (secure == null
+            && receives(plain, token.substring(1))
+            && first == token.charAt(0)) {
+          send(plain, CONFIRMATION);
         }
       } catch (IOException e) {
         LOG.debug("a connection to the peer port failed before this node joined", e);
@@ -89,14 +94,13 @@ public final class OfferPort implements AutoCloseable {
   /// @throws IOException if it does not; the message says why
   public static void probe(Config config, NodeId node, NodeAddress address, String token)
       throws IOException {
-    try (Socket plain = new Socket()) {
-      plain.connect(new InetSocketAddress(address.host(), address.port()), PATIENCE_MS);
-      plain.setSoTimeout(PATIENCE_MS);
-      Socket socket = SocketTls.toNewNode(config, plain, node, address);
-      send(socket, token);
-      if (!receives(socket, CONFIRMATION)) {
-        throw new IOException("what answers there is not the empty node that was asked");
-      }
+    SocketTls.Exchange<Boolean> confirms =
+        socket -> {
+          send(socket, token);
+          return receives(socket, CONFIRMATION);
+        };
+    if (!SocketTls.withPeer(config, node, address, PATIENCE_MS, confirms)) {
+      throw new IOException("what answers there is not the empty node that was asked");
     }
   }
 

@@ -51,7 +51,7 @@ public final class Seeds {
   private static final Logger LOG = LoggerFactory.getLogger(Seeds.class);
   private static final int PATIENCE_MS = 3_000;
   private static final String NO_NODE =
-      "it does not answer as a node: is that a cluster-port, and tls-replication the same there?";
+      "it does not answer as a node: is that a cluster-port, with the same TLS settings?";
 
   private final Config config;
   private final NodeId self;
@@ -113,12 +113,12 @@ public final class Seeds {
   ///
   /// @throws IOException if it does not
   public void greet(NodeAddress seed) throws IOException {
-    try (Socket plain = new Socket()) {
-      if (config.get(TlsOptions.TLS_REPLICATION)) {
+    if (config.get(TlsOptions.TLS_REPLICATION)) {
+      try (Socket plain = new Socket()) {
         plain.connect(new InetSocketAddress(seed.host(), seed.port()), PATIENCE_MS);
-      } else {
-        var _ = SeedHandshake.run(connect(plain, seed), secrets.get(), random);
       }
+    } else {
+      var _ = with(seed, socket -> SeedHandshake.run(socket, secrets.get(), random));
     }
   }
 
@@ -161,33 +161,31 @@ public final class Seeds {
   /// @param proved in the handshake; null to begin without one
   private ClusterMap ask(NodeAddress seed, @Nullable PeerSecrets proved)
       throws IOException, MalformedMapException {
-    try (Socket plain = new Socket()) {
-      Socket socket = connect(plain, seed);
-      SeedHandshake handshake = proved == null ? null : SeedHandshake.run(socket, proved, random);
-      return switch (answer(socket, handshake)) {
-        case TalkMessage.Newest(String text) -> MapText.decode(text);
-        case TalkMessage.Withheld(String reason) -> throw new IOException(reason);
-        default -> throw new IOException(NO_NODE);
-      };
-    }
+    TalkMessage answer =
+        with(
+            seed,
+            socket ->
+                answer(socket, proved == null ? null : SeedHandshake.run(socket, proved, random)));
+    return switch (answer) {
+      case TalkMessage.Newest(String text) -> MapText.decode(text);
+      case TalkMessage.Withheld(String reason) -> throw new IOException(reason);
+      default -> throw new IOException(NO_NODE);
+    };
   }
 
   /// Where a seed has the nodes that have moved.
   private Map<NodeId, NodeAddress> askMoved(NodeAddress seed, PeerSecrets proved) {
-    try (Socket plain = new Socket()) {
-      Socket socket = connect(plain, seed);
-      return AddressBook.ask(socket, SeedHandshake.run(socket, proved, random));
+    try {
+      return with(
+          seed, socket -> AddressBook.ask(socket, SeedHandshake.run(socket, proved, random)));
     } catch (IOException e) {
       LOG.debug("no addresses from the seed {}", seed, e);
       return Map.of();
     }
   }
 
-  private Socket connect(Socket plain, NodeAddress seed) throws IOException {
-    InetAddress host = InetAddress.getByName(seed.host());
-    plain.connect(new InetSocketAddress(host, seed.port()), PATIENCE_MS);
-    plain.setSoTimeout(PATIENCE_MS);
-    return SocketTls.toSeed(config, plain, seed);
+  private <T> T with(NodeAddress seed, SocketTls.Exchange<T> exchange) throws IOException {
+    return SocketTls.withPeer(config, null, seed, PATIENCE_MS, exchange);
   }
 
   private TalkMessage answer(Socket socket, @Nullable SeedHandshake handshake) throws IOException {

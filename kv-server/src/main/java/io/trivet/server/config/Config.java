@@ -58,6 +58,7 @@ public final class Config {
   private final ConfigObservers observers = new ConfigObservers();
 
   private volatile ConfigValues values;
+  private volatile boolean isTlsClusterEnforced;
 
   Config(
       ConfigValues values,
@@ -177,6 +178,16 @@ public final class Config {
   /// The configuration of the node, whose ports in a cluster are not those of its members.
   public Config node() {
     return node;
+  }
+
+  /// Whether `tls-cluster` has taken full effect, so that the node refuses plain text from peers.
+  public boolean isTlsClusterEnforced() {
+    return node.isTlsClusterEnforced;
+  }
+
+  /// See [#isTlsClusterEnforced].
+  public void setTlsClusterEnforced(boolean isEnforced) {
+    node.isTlsClusterEnforced = isEnforced;
   }
 
   /// The full path of the configuration file, empty if there is none.

@@ -28,7 +28,7 @@ public enum PeerProtection {
     if (hosts.isEmpty()) {
       return LOCAL;
     }
-    if (config.get(TlsOptions.TLS_REPLICATION)) {
+    if (config.get(TlsOptions.TLS_REPLICATION) || config.isTlsClusterEnforced()) {
       return TLS;
     }
     if (hasPassword) {
@@ -37,6 +37,11 @@ public enum PeerProtection {
           : HELD_BACK;
     }
     return hosts.stream().allMatch(LOOPBACK.asMatchPredicate()) ? LOCAL : NONE;
+  }
+
+  /// Whether the node has a peer port.
+  public static boolean hasPeers(Config config) {
+    return !peerHosts(config).isEmpty();
   }
 
   private static List<String> peerHosts(Config config) {

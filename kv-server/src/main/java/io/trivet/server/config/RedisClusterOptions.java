@@ -30,10 +30,6 @@ final class RedisClusterOptions {
                 .atRunTime()
                 .byDefault("")
                 .hasNoEffect("Logs and tools call a node by its node-id."),
-            yesNo("tls-cluster")
-                .atRunTime()
-                .byDefault(false)
-                .hasNoEffect("Peer connections use plain text unless tls-replication is yes."),
             memory("cluster-link-sendbuf-limit", 0, Long.MAX_VALUE)
                 .atRunTime()
                 .byDefault(0L)

@@ -34,22 +34,39 @@ public final class TlsOptions {
           .means(
               "Whether peer connections use TLS, for replication and Raft. Each member presents"
                   + " a certificate from a CA in tls-ca-cert-file whose subject alternative names"
-                  + " include its ID and the host of its peer address. Use the same value on all"
-                  + " members; CONFIG SET cannot change it.");
+                  + " include its ID and the host of its peer address, or a wildcard for that host."
+                  + " Plain text is always refused, so enable tls-cluster first in a running"
+                  + " cluster. CONFIG SET cannot change it.");
+  public static final Option<Boolean> TLS_CLUSTER =
+      yesNo("tls-cluster")
+          .readingFiles()
+          .byDefault(false)
+          .means(
+              "Whether peer connections switch to TLS, node by node. Plain text is refused once all"
+                  + " nodes use TLS. Peers need a certificate from a trusted CA, with any names, and"
+                  + " still authenticate by password. Enabling it needs a restart; CONFIG SET to no"
+                  + " allows plain text again. tls-replication yes overrides it.");
+  public static final Option<Boolean> CONSOLE_TLS =
+      yesNo("console-tls")
+          .byDefault(false)
+          .means(
+              "Whether metrics-port serves HTTPS with tls-cert-file, and the console requires it."
+                  + " /metrics, /live and /ready answer both HTTP and HTTPS.");
   public static final Option<String> TLS_CERT_FILE =
       text("tls-cert-file")
           .readingFiles()
           .byDefault("")
           .means(
-              "File with the node's certificate, followed by any intermediate CAs. CONFIG SET"
-                  + " reloads it, even with an unchanged name; open connections are not affected.");
+              "File with the node's certificate, followed by any intermediate CAs. Changed"
+                  + " certificate, key and CA files are reloaded automatically, or at once by CONFIG"
+                  + " SET; open connections are not affected.");
   public static final Option<String> TLS_KEY_FILE =
       text("tls-key-file")
           .readingFiles()
           .byDefault("")
           .means(
-              "File with the private key of tls-cert-file, in the PKCS #8 form. Only the user of"
-                  + " the server should be able to read it.");
+              "File with the private key of tls-cert-file, in the PKCS #8, PKCS #1 or SEC 1 format."
+                  + " Only the user of the server should be able to read it.");
   public static final Option<String> TLS_KEY_FILE_PASS =
       text("tls-key-file-pass")
           .readingFiles()
@@ -68,7 +85,7 @@ public final class TlsOptions {
       text("tls-client-key-file")
           .readingFiles()
           .byDefault("")
-          .means("File with the private key of tls-client-cert-file, in the PKCS #8 form.");
+          .means("File with the private key of tls-client-cert-file.");
   public static final Option<String> TLS_CLIENT_KEY_FILE_PASS =
       text("tls-client-key-file-pass")
           .readingFiles()
@@ -143,6 +160,8 @@ public final class TlsOptions {
             TLS_PORT,
             TLS_AUTH_CLIENTS,
             TLS_REPLICATION,
+            TLS_CLUSTER,
+            CONSOLE_TLS,
             TLS_CERT_FILE,
             TLS_KEY_FILE,
             TLS_KEY_FILE_PASS,

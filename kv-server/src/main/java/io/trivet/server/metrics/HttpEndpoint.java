@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Serves `/metrics`, `/live` and `/ready` over HTTP, to a few clients at a time, on one thread of
@@ -42,9 +43,15 @@ public final class HttpEndpoint implements AutoCloseable {
   private final Metrics metrics;
   private final Health health;
   private final @Nullable SiteDesk desk;
+  private final @Nullable Consumer<Channel> tls;
 
   private HttpEndpoint(
-      Metrics metrics, Health health, @Nullable SiteDesk desk, ThreadFactory thread) {
+      Metrics metrics,
+      Health health,
+      @Nullable SiteDesk desk,
+      @Nullable Consumer<Channel> tls,
+      ThreadFactory thread) {
+    this.tls = tls;
     this.desk = desk;
     this.group = new RootEventLoops(1, thread, NioIoHandler.newFactory());
     this.metrics = metrics;
@@ -56,6 +63,7 @@ public final class HttpEndpoint implements AutoCloseable {
   ///
   /// @param addresses where to listen; port 0 takes any free one
   /// @param desk null for no console; closed with the endpoint
+  /// @param tls offers TLS on a new connection, which the console then requires; null for none
   /// @param thread makes the one thread
   /// @throws IOException if an address cannot be bound; its message names the address
   public static HttpEndpoint start(
@@ -63,9 +71,10 @@ public final class HttpEndpoint implements AutoCloseable {
       Metrics metrics,
       Health health,
       @Nullable SiteDesk desk,
+      @Nullable Consumer<Channel> tls,
       ThreadFactory thread)
       throws IOException {
-    HttpEndpoint endpoint = new HttpEndpoint(metrics, health, desk, thread);
+    HttpEndpoint endpoint = new HttpEndpoint(metrics, health, desk, tls, thread);
     try {
       for (InetSocketAddress address : addresses) {
         endpoint.listen(address);
@@ -127,6 +136,9 @@ public final class HttpEndpoint implements AutoCloseable {
       return;
     }
     connections.add(channel);
+    if (tls != null) {
+      tls.accept(channel);
+    }
     HttpDecoderConfig limits =
         new HttpDecoderConfig()
             .setMaxInitialLineLength(REQUEST_LINE_BYTES)
@@ -135,6 +147,6 @@ public final class HttpEndpoint implements AutoCloseable {
     channel
         .pipeline()
         .addLast(new HttpServerCodec(limits))
-        .addLast(new HttpRequestHandler(metrics, health, desk, REQUEST_TIMEOUT_MS));
+        .addLast(new HttpRequestHandler(metrics, health, desk, tls != null, REQUEST_TIMEOUT_MS));
   }
 }

@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import io.trivet.server.web.Site;
 import io.trivet.server.web.WebResponse;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Answers the requests of one connection.
@@ -36,17 +38,25 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
   private static final String OPEN_METRICS =
       "application/openmetrics-text; version=1.0.0; charset=utf-8";
+  private static final Pattern HOST = Pattern.compile("[\\w.:\\[\\]-]+");
 
   private final Metrics metrics;
   private final Health health;
   private final @Nullable SiteDesk desk;
+  private final boolean deskNeedsTls;
   private final int timeoutMs;
   private @Nullable Future<?> deadline;
 
   /// The site's answer comes later, and is the last: no other can overtake it.
   private boolean isAtDesk;
 
-  HttpRequestHandler(Metrics metrics, Health health, @Nullable SiteDesk desk, int timeoutMs) {
+  HttpRequestHandler(
+      Metrics metrics,
+      Health health,
+      @Nullable SiteDesk desk,
+      boolean deskNeedsTls,
+      int timeoutMs) {
+    this.deskNeedsTls = deskNeedsTls;
     this.desk = desk;
     this.metrics = metrics;
     this.health = health;
@@ -81,6 +91,10 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
       } else if (desk != null && SiteDesk.takes(request, path(request.uri()))) {
         isAtDesk = true;
         restartDeadline(ctx);
+        if (deskNeedsTls && ctx.pipeline().get(SslHandler.class) == null) {
+          send(ctx, toHttps(request), true);
+          return;
+        }
         String client = ((InetSocketAddress) ctx.channel().remoteAddress()).getHostString();
         desk.answer(request, path(request.uri()), client, made -> send(ctx, page(made), true));
       } else {
@@ -132,6 +146,19 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
               "served are %s/metrics, /live and /ready\n"
                   .formatted(desk == null ? "" : Site.PATH + ", "));
     };
+  }
+
+  /// Redirects a browser. A request with credentials fails, so that its sender notices the leak.
+  private static FullHttpResponse toHttps(HttpRequest request) {
+    String host = request.headers().get(HttpHeaderNames.HOST, "");
+    FullHttpResponse response = text(HttpResponseStatus.FORBIDDEN, "the console requires HTTPS\n");
+    if (request.method().equals(HttpMethod.GET)
+        && !request.headers().contains(HttpHeaderNames.AUTHORIZATION)
+        && HOST.matcher(host).matches()) {
+      response.setStatus(HttpResponseStatus.FOUND);
+      response.headers().set(HttpHeaderNames.LOCATION, "https://" + host + Site.PATH);
+    }
+    return response;
   }
 
   private static String path(String uri) {

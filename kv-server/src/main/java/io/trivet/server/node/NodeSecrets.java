@@ -8,7 +8,8 @@ import io.trivet.server.config.TlsOptions;
 import java.util.function.Supplier;
 
 /// The secrets that this node proves to new peers and demands of them, as its users are now. Under
-/// tls-replication there are none: certificates authenticate the peers.
+/// tls-replication it demands none, because certificates authenticate the peers. With tls-cluster
+/// too, it still proves them to nodes that have only tls-cluster so far.
 ///
 /// Threads: any; a handshake never waits for a change of the users.
 final class NodeSecrets implements Supplier<PeerSecrets> {
@@ -22,11 +23,12 @@ final class NodeSecrets implements Supplier<PeerSecrets> {
   /// Follows the users for as long as the node runs.
   static Supplier<PeerSecrets> of(Config config, AccessControl access) {
     NodeSecrets made = new NodeSecrets(access);
-    if (!config.get(TlsOptions.TLS_REPLICATION)) {
+    boolean mayDemand = !config.get(TlsOptions.TLS_REPLICATION);
+    if (mayDemand || config.get(TlsOptions.TLS_CLUSTER)) {
       access.listen(made::update);
       made.update();
     }
-    return made;
+    return mayDemand ? made : () -> new PeerSecrets(made.get().values(), false);
   }
 
   private synchronized void update() {

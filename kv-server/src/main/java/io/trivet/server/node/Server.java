@@ -1,5 +1,6 @@
 package io.trivet.server.node;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.peer.SocketText;
@@ -41,6 +42,7 @@ import io.trivet.server.process.Watchdog;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.session.ClientMemory;
 import io.trivet.server.thread.ThreadRoots;
+import io.trivet.server.tls.ClientTls;
 import io.trivet.server.view.StopControl;
 import io.trivet.server.web.OwnNode;
 import io.trivet.server.web.Site;
@@ -61,6 +63,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -103,6 +106,7 @@ public final class Server {
   private volatile boolean isStoppedWell;
 
   private @Nullable HttpEndpoint http;
+  private @Nullable ClientTls consoleTls;
   private @Nullable ClientPorts ports;
   private @Nullable Peering peering;
   private @Nullable EventLoopGroup loops;
@@ -356,6 +360,9 @@ public final class Server {
     if (http != null) {
       http.close();
     }
+    if (consoleTls != null) {
+      consoleTls.close();
+    }
     metrics.close();
     if (serving != null) {
       serving.close(withCheckpoint);
@@ -416,8 +423,10 @@ public final class Server {
             .stream()
             .map(ListenAddress::address)
             .toList();
+    consoleTls = ClientTls.ofConsole(config, clock);
+    Consumer<Channel> tls = consoleTls == null ? null : consoleTls::offering;
     try {
-      http = HttpEndpoint.start(addresses, metrics, health, desk, THREADS.daemons("metrics"));
+      http = HttpEndpoint.start(addresses, metrics, health, desk, tls, THREADS.daemons("metrics"));
     } catch (IOException e) {
       Settings.requireFreePort(config); // a second server is told of the port that it knows
       throw new IOException(
@@ -425,8 +434,9 @@ public final class Server {
           e);
     }
     LOG.info(
-        "listening addresses={} protocol=http paths=/metrics,/live,/ready{}",
+        "listening addresses={} protocol={} paths=/metrics,/live,/ready{}",
         addresses.stream().map(SocketText::of).toList(),
+        tls == null ? "http" : "http,https",
         desk == null ? "" : "," + Site.PATH);
   }
 

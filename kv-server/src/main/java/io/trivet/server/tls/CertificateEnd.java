@@ -1,6 +1,7 @@
 package io.trivet.server.tls;
 
 import io.trivet.server.config.Config;
+import io.trivet.server.config.PeerProtection;
 import io.trivet.server.config.TlsOptions;
 import java.io.IOException;
 
@@ -12,8 +13,11 @@ public final class CertificateEnd {
   ///
   /// @throws IOException if a start would not take the files
   public static long of(Config config) throws IOException {
-    boolean isBetweenNodes = config.get(TlsOptions.TLS_REPLICATION);
-    boolean isForClients = config.get(TlsOptions.TLS_PORT) != 0;
+    boolean isBetweenNodes =
+        config.get(TlsOptions.TLS_REPLICATION)
+            || (config.get(TlsOptions.TLS_CLUSTER) && PeerProtection.hasPeers(config));
+    boolean isForClients =
+        config.get(TlsOptions.TLS_PORT) != 0 || config.get(TlsOptions.CONSOLE_TLS);
     if (isBetweenNodes) {
       TlsFiles files = TlsFiles.read(config);
       return Math.min(files.server().expiryMs(), files.client().expiryMs());

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Whose a certificate is: its subject alternative names, of hosts and of addresses. Wildcards
-/// count for nothing, and neither does the subject.
+/// Whose a certificate is: its subject alternative names, of hosts and of addresses. The subject
+/// does not count. A wildcard stands for exactly the first label of a host name.
 ///
 /// Threads: any; immutable.
 final class CertificateNames {
@@ -50,9 +50,23 @@ final class CertificateNames {
     }
   }
 
-  /// Whether they are those of a member: its id, and a host of its peer port.
+  /// Whether they are those of a member, at any host of its peer port.
   boolean areOf(NodeId node, TrustedNodes nodes) {
-    return hasId(node) && nodes.hostsOf(node).stream().anyMatch(this::hasHost);
+    return nodes.hostsOf(node).stream().anyMatch(host -> areOf(node, host));
+  }
+
+  /// Whether they have a node's id and host. A wildcard needs no id, because it is issued for nodes
+  /// that do not exist yet (ADR 0146).
+  boolean areOf(NodeId node, String host) {
+    return hasWildcardFor(host) || (hasId(node) && hasHost(host));
+  }
+
+  private boolean hasWildcardFor(String host) {
+    String name = host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+    int dot = name.indexOf('.');
+    return dot > 0
+        && NetUtil.createByteArrayFromIpAddressString(name) == null
+        && hosts.contains("*" + name.substring(dot));
   }
 
   /// Whether the id of a node is among them.
@@ -63,7 +77,7 @@ final class CertificateNames {
   /// Whether a name or an address is among them.
   boolean hasHost(String host) {
     return NetUtil.createByteArrayFromIpAddressString(host) == null
-        ? hosts.contains(host.toLowerCase(Locale.ROOT))
+        ? hosts.contains(host.toLowerCase(Locale.ROOT)) || hasWildcardFor(host)
         : addresses.contains(address(host));
   }
 

@@ -1,9 +1,9 @@
 package io.trivet.server.tls;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.trivet.server.config.BadValueException;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.Option;
 import io.trivet.server.config.TlsOptions;
@@ -14,18 +14,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// TLS for the clients of a node, on all its ports that have it.
-///
-/// CONFIG SET of one of its options has all files read again: from then on connections are made
-/// with what they hold now, and those that are open go on. What does not do is refused.
+/// TLS for the clients of a node, on all its ports that have it, or for its console.
 ///
 /// Threads: any. Handshakes compute on threads of its own, so that clients who connect hold up
 /// neither those that are served nor the other nodes.
 public final class ClientTls implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
   private static final int HANDSHAKE_MS = 10_000;
 
   /// For which a connection that is closed may wait to say so.
@@ -53,18 +47,15 @@ public final class ClientTls implements AutoCloseable {
           TlsOptions.TLS_SESSION_CACHE_SIZE,
           TlsOptions.TLS_SESSION_CACHE_TIMEOUT);
 
-  private final Config config;
-  private final Clock clock;
   private final HandshakeLog failures;
   private final ThreadPoolExecutor tasks;
-  private final ExpiryReminder reminder;
-  private volatile ServerEngines engines;
+  private final Reloader<ServerEngines> engines;
 
-  private ClientTls(Config config, Clock clock) throws IOException {
-    this.config = config;
-    this.clock = clock;
-    this.engines = new ServerEngines(config);
-    this.failures = new HandshakeLog("client", clock::monotonicNs);
+  private ClientTls(String who, Clock clock, Reloader<ServerEngines> engines) {
+    // Else a client could have the server compute handshakes on one connection without end.
+    System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+    this.engines = engines;
+    this.failures = new HandshakeLog(who, clock::monotonicNs);
     this.tasks =
         new ThreadPoolExecutor(
             THREADS,
@@ -72,9 +63,9 @@ public final class ClientTls implements AutoCloseable {
             60,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(TASKS_WAITING),
-            new DefaultThreadFactory("client-tls", true));
+            new DefaultThreadFactory(who + "-tls", true));
     tasks.allowCoreThreadTimeOut(true);
-    this.reminder = new ExpiryReminder(this::validMs, "clients cannot connect to tls-port");
+    engines.watch(READ_AGAIN);
   }
 
   /// TLS for clients, if the node's configuration wants it; null if not.
@@ -84,21 +75,47 @@ public final class ClientTls implements AutoCloseable {
     if (config.get(TlsOptions.TLS_PORT) == 0) {
       return null;
     }
-    // Else a client could have the server compute handshakes on one connection without end.
-    System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-    ClientTls tls = new ClientTls(config, clock);
-    READ_AGAIN.forEach(option -> config.observe(option, _ -> tls.readAgain()));
-    return tls;
+    Reloader.Loader<ServerEngines> loader =
+        () -> {
+          boolean _ = TlsFiles.areUsable(config); // remembers them for connections to client ports
+          return new ServerEngines(config, config.get(TlsOptions.TLS_AUTH_CLIENTS));
+        };
+    String consequence = "clients cannot connect to tls-port";
+    return new ClientTls(
+        "client",
+        clock,
+        new Reloader<>(config, clock, "certificates for clients", consequence, loader));
+  }
+
+  /// The same for `console-tls`. Browsers are not asked for a certificate.
+  public static @Nullable ClientTls ofConsole(Config config, Clock clock) throws IOException {
+    if (!config.get(TlsOptions.CONSOLE_TLS)) {
+      return null;
+    }
+    Reloader.Loader<ServerEngines> loader = () -> new ServerEngines(config, "no");
+    String consequence = "browsers refuse the console";
+    return new ClientTls(
+        "console",
+        clock,
+        new Reloader<>(config, clock, "console's certificates", consequence, loader));
   }
 
   /// Puts TLS on a connection that was accepted. To handlers behind, it is as a plain one.
   public void accepting(Channel channel) {
-    SslHandler handler = new SslHandler(engines.newEngine(), tasks);
+    handlers().forEach(channel.pipeline()::addLast);
+  }
+
+  /// The same if the client starts a handshake; otherwise the connection stays in plain text.
+  public void offering(Channel channel) {
+    channel.pipeline().addLast(new TlsDetector(this::handlers));
+  }
+
+  private List<ChannelHandler> handlers() {
+    SslHandler handler = new SslHandler(engines.current().newEngine(), tasks);
     handler.setHandshakeTimeoutMillis(HANDSHAKE_MS);
     handler.setCloseNotifyFlushTimeoutMillis(GOODBYE_MS);
-    channel
-        .pipeline()
-        .addLast(new HandshakeGate(handler.handshakeFuture(), failures), handler, new PlainFace());
+    return List.of(
+        new HandshakeGate(handler.handshakeFuture(), failures), handler, new PlainFace());
   }
 
   /// How many handshakes failed so.
@@ -108,25 +125,12 @@ public final class ClientTls implements AutoCloseable {
 
   /// Milliseconds until the certificate ends; negative after that.
   public long validMs() {
-    return engines.expiryMs() - clock.wallMs();
+    return engines.validMs();
   }
 
   @Override
   public void close() {
-    reminder.close();
+    engines.close();
     tasks.shutdown();
-  }
-
-  private void readAgain() throws BadValueException {
-    try {
-      engines = new ServerEngines(config);
-      LOG.info("reloaded the certificates for clients validMs={}", validMs());
-      reminder.remind();
-    } catch (IOException e) {
-      LOG.warn(
-          "cannot reload the certificates for clients; the old ones stay in use reason={}",
-          e.getMessage());
-      throw new BadValueException(String.valueOf(e.getMessage()));
-    }
   }
 }

@@ -35,8 +35,7 @@ final class ExpiryReminder implements AutoCloseable {
     Duration valid = Duration.ofMillis(validMs.getAsLong());
     if (valid.compareTo(NOTICE) < 0) {
       LOG.warn(
-          "the certificate of this node {} hours={}: after it expires, {}. Renew it and run"
-              + " CONFIG SET tls-cert-file",
+          "the certificate of this node {} hours={}: after it expires, {}. Renew it",
           valid.isNegative() ? "has expired" : "expires soon",
           valid.toHours(),
           consequence);

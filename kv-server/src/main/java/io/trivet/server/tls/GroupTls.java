@@ -1,6 +1,7 @@
 package io.trivet.server.tls;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -25,15 +26,16 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// TLS between the members of a group.
 ///
-/// Each side shows a certificate. CONFIG SET of one of the files has all of them read again: from
-/// then on connections are made with what they hold now, and those that are open go on. What does
-/// not do is refused, and nothing changes.
+/// Each side presents a certificate. With `tls-replication` its names identify the member. With
+/// only `tls-cluster` the peer handshake does that, and plain text is allowed until all nodes use
+/// TLS.
 ///
 /// Threads: any; handshakes compute on two threads of its own.
 public final class GroupTls implements PeerTls, AutoCloseable {
@@ -63,19 +65,17 @@ public final class GroupTls implements PeerTls, AutoCloseable {
           TlsOptions.TLS_PROTOCOLS);
 
   private final Config config;
-  private final NodeId self;
+  private final boolean checksNames;
+  private final TlsEnforcement enforcement;
   private final TrustedNodes members;
-  private final Clock clock;
   private final int handshakeMs;
   private final HandshakeLog failures;
   private final ThreadPoolExecutor tasks;
-  private final ExpiryReminder reminder;
-  private volatile Contexts contexts;
+  private final Reloader<Contexts> contexts;
 
   /// What new connections are made with.
-  ///
-  /// @param expiryMs wall-clock time at which the first of this node's certificates ends
-  private record Contexts(SslContext server, SslContext client, long expiryMs) {}
+  private record Contexts(SslContext server, SslContext client, List<Identity> identities)
+      implements Reloader.Context {}
 
   private GroupTls(
       Config config,
@@ -83,14 +83,21 @@ public final class GroupTls implements PeerTls, AutoCloseable {
       TrustedNodes members,
       Clock clock,
       int handshakeMs,
-      Contexts first) {
+      TlsEnforcement enforcement)
+      throws IOException {
     this.config = config;
-    this.self = self;
+    this.checksNames = config.get(TlsOptions.TLS_REPLICATION);
+    this.enforcement = enforcement;
     this.members = members;
-    this.clock = clock;
     this.handshakeMs = handshakeMs;
     this.failures = new HandshakeLog("peer", clock::monotonicNs);
-    this.contexts = first;
+    this.contexts =
+        new Reloader<>(
+            config,
+            clock,
+            "peer certificates",
+            "members cannot reconnect to each other",
+            () -> read(self));
     this.tasks =
         new ThreadPoolExecutor(
             THREADS,
@@ -100,7 +107,7 @@ public final class GroupTls implements PeerTls, AutoCloseable {
             new LinkedBlockingQueue<>(TASKS_WAITING),
             new DefaultThreadFactory("peer-tls", true));
     tasks.allowCoreThreadTimeOut(true);
-    this.reminder = new ExpiryReminder(this::validMs, "members cannot reconnect to each other");
+    contexts.watch(READ_AGAIN);
   }
 
   /// TLS between the members of a group, or the nodes of a cluster, if the configuration wants it;
@@ -117,6 +124,27 @@ public final class GroupTls implements PeerTls, AutoCloseable {
   static @Nullable GroupTls of(
       Config config, NodeId self, TrustedNodes members, Clock clock, int handshakeMs)
       throws IOException {
+    boolean isStrict = config.get(TlsOptions.TLS_REPLICATION);
+    boolean isWanted = isStrict || config.get(TlsOptions.TLS_CLUSTER);
+    TlsEnforcement enforcement = new TlsEnforcement(config);
+    observeSwitches(config, isWanted, enforcement);
+    try {
+      return isWanted ? new GroupTls(config, self, members, clock, handshakeMs, enforcement) : null;
+    } catch (IOException e) {
+      if (isStrict || config.isTlsClusterEnforced()) {
+        throw e;
+      }
+      // Earlier releases ignore tls-cluster, and their nodes must start after an upgrade.
+      LOG.error(
+          "tls-cluster cannot take effect, so peer connections use plain text. Correct the TLS"
+              + " files and restart this node reason={}",
+          e.getMessage());
+      return null;
+    }
+  }
+
+  private static void observeSwitches(
+      Config config, boolean wasWanted, TlsEnforcement enforcement) {
     config.observe(
         TlsOptions.TLS_REPLICATION,
         _ -> {
@@ -124,34 +152,61 @@ public final class GroupTls implements PeerTls, AutoCloseable {
               "the members could no longer communicate: change it in the configuration files,"
                   + " and restart all members");
         });
-    if (!config.get(TlsOptions.TLS_REPLICATION)) {
-      return null;
-    }
-    GroupTls tls =
-        new GroupTls(config, self, members, clock, handshakeMs, read(config, self, members));
-    READ_AGAIN.forEach(option -> config.observe(option, _ -> tls.readAgain()));
-    return tls;
+    config.observe(
+        TlsOptions.TLS_CLUSTER,
+        isOn -> {
+          if (!isOn) {
+            enforcement.lift();
+          } else if (!wasWanted) {
+            throw new BadValueException(
+                "set it in the configuration files, and restart the nodes one at a time");
+          }
+        });
+  }
+
+  @Override
+  public boolean allowsPlainText() {
+    return !checksNames && !config.isTlsClusterEnforced();
+  }
+
+  @Override
+  public void allPeersUseTls() {
+    enforcement.enforce();
   }
 
   @Override
   public void accepting(Channel channel) {
-    secure(channel, contexts.server().newHandler(channel.alloc(), tasks));
+    if (allowsPlainText()) {
+      channel.pipeline().addLast(new TlsDetector(() -> handlers(serverHandler(channel))));
+    } else {
+      secure(channel, serverHandler(channel));
+    }
+  }
+
+  private SslHandler serverHandler(Channel channel) {
+    return contexts.current().server().newHandler(channel.alloc(), tasks);
   }
 
   @Override
   public void connecting(Channel channel, InetSocketAddress peer) {
     secure(
         channel,
-        contexts.client().newHandler(channel.alloc(), peer.getHostString(), peer.getPort(), tasks));
+        contexts
+            .current()
+            .client()
+            .newHandler(channel.alloc(), peer.getHostString(), peer.getPort(), tasks));
   }
 
   @Override
   public void connectingToAny(Channel channel, InetSocketAddress address) {
-    secure(channel, contexts.client().newHandler(channel.alloc(), tasks));
+    secure(channel, contexts.current().client().newHandler(channel.alloc(), tasks));
   }
 
   @Override
   public boolean isOf(Channel channel, NodeId member) {
+    if (!checksNames) {
+      return true;
+    }
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls == null) {
       return false;
@@ -171,42 +226,34 @@ public final class GroupTls implements PeerTls, AutoCloseable {
 
   /// Milliseconds until this node's certificate ends; negative after that.
   public long validMs() {
-    return contexts.expiryMs() - clock.wallMs();
+    return contexts.validMs();
   }
 
   @Override
   public void close() {
-    reminder.close();
+    contexts.close();
     tasks.shutdown();
   }
 
   private void secure(Channel channel, SslHandler handler) {
+    handlers(handler).forEach(channel.pipeline()::addLast);
+  }
+
+  private List<ChannelHandler> handlers(SslHandler handler) {
     handler.setHandshakeTimeoutMillis(handshakeMs);
     handler.setCloseNotifyFlushTimeoutMillis(GOODBYE_MS);
-    channel.pipeline().addLast(handler, new HandshakeWatch(failures));
+    return List.of(handler, new HandshakeWatch(failures));
   }
 
-  private void readAgain() throws BadValueException {
-    try {
-      contexts = read(config, self, members);
-      LOG.info("reloaded the peer certificates validMs={}", validMs());
-      reminder.remind();
-    } catch (IOException e) {
-      LOG.warn(
-          "cannot reload the peer certificates; the old ones stay in use reason={}",
-          e.getMessage());
-      throw new BadValueException(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private static Contexts read(Config config, NodeId self, TrustedNodes members)
-      throws IOException {
+  private Contexts read(NodeId self) throws IOException {
     TlsFiles files = TlsFiles.read(config);
-    requireOwn(files.server(), self, members);
-    requireOwn(files.client(), self, members);
+    if (checksNames) {
+      requireOwn(files.server(), self, members);
+      requireOwn(files.client(), self, members);
+    }
     warnOfOwn(files);
-    MemberTrust trust = new MemberTrust(files.authorities(), members);
-    long expiryMs = Math.min(files.server().expiryMs(), files.client().expiryMs());
+    TrustManager trust =
+        checksNames ? new MemberTrust(files.authorities(), members) : files.authorities();
     try {
       return new Contexts(
           context(SslContextBuilder.forServer(files.server().key(), files.server().chain()), files)
@@ -219,7 +266,7 @@ public final class GroupTls implements PeerTls, AutoCloseable {
               // MemberTrust checks the host. The JDK would refuse any name with an underscore.
               .endpointIdentificationAlgorithm(null)
               .build(),
-          expiryMs);
+          List.of(files.server(), files.client()));
     } catch (SSLException e) {
       throw new IOException("tls-cert-file: " + e.getMessage(), e);
     }

@@ -7,6 +7,7 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
 import java.util.List;
 
 /// What a node shows of itself: a certificate with its private key.
@@ -14,17 +15,17 @@ import java.util.List;
 /// Invariants: the key is that of the certificate.
 ///
 /// @param chain the certificate first, then those of intermediate authorities
-record Identity(PrivateKey key, List<X509Certificate> chain) {
+public record Identity(PrivateKey key, List<X509Certificate> chain) {
 
   /// Reads it.
   ///
   /// @param password of the key; empty for none
   /// @throws IOException if a file cannot be read or they do not go together; the message says what
   ///   is wrong
-  static Identity load(Path certificates, Path key, String password) throws IOException {
+  public static Identity load(Path certificates, Path key, String password) throws IOException {
     List<X509Certificate> chain = Pem.certificates(certificates);
     PublicKey ours = chain.getFirst().getPublicKey();
-    PrivateKey secret = Pem.privateKey(key, ours.getAlgorithm(), password);
+    PrivateKey secret = Pem.privateKey(key, ours, password);
     if (!isPair(ours, secret)) {
       throw new IOException(key + " is not the key of the certificate in " + certificates);
     }
@@ -41,6 +42,11 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
   }
 
   private static boolean isPair(PublicKey ours, PrivateKey secret) throws IOException {
+    if (ours instanceof RSAKey one
+        && secret instanceof RSAKey other
+        && !one.getModulus().equals(other.getModulus())) {
+      return false; // the JDK throws if their lengths differ
+    }
     byte[] sample = ours.getEncoded();
     try {
       Signature signature = Signature.getInstance(signatureOf(ours.getAlgorithm()));
@@ -59,6 +65,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
     return switch (algorithm) {
       case "RSA" -> "SHA256withRSA";
       case "EC" -> "SHA256withECDSA";
+      case "DSA" -> "SHA256withDSA";
       default -> algorithm;
     };
   }

@@ -31,7 +31,8 @@ final class MemberTrust extends X509ExtendedTrustManager {
     authorities.checkClientTrusted(chain, keyKind, engine);
     CertificateNames names = CertificateNames.of(chain[0]);
     if (nodes.canGrow()
-        && nodes.members().keySet().stream().noneMatch(names::hasId)
+        && nodes.members().keySet().stream()
+            .noneMatch(node -> names.hasId(node) || names.areOf(node, nodes))
         && nodes.acquaintances().stream().noneMatch(names::hasId)) {
       throw new NotAMemberException(
           "its certificate is of no member, but of %s. That is normal for a new cluster node until kv cluster add-node or replace-node"

@@ -19,25 +19,24 @@ import javax.net.ssl.TrustManager;
 /// moment.
 ///
 /// Threads: any.
-final class ServerEngines {
+final class ServerEngines implements Reloader.Context {
   private final KeyManager[] keys;
   private final TrustManager[] authorities;
-  private final long expiryMs;
+  private final Identity identity;
   private final SSLContext shared;
   private final SSLParameters parameters;
   private final boolean resumes;
 
   /// Reads the files.
   ///
+  /// @param clientAuth a value of `tls-auth-clients`
   /// @throws IOException if they or the options do not do; the message begins with an option
-  ServerEngines(Config config) throws IOException {
-    Identity identity = TlsFiles.server(config);
-    String clientAuth = config.get(TlsOptions.TLS_AUTH_CLIENTS);
+  ServerEngines(Config config, String clientAuth) throws IOException {
+    identity = TlsFiles.server(config);
     int sessionSeconds = config.get(TlsOptions.TLS_SESSION_CACHE_TIMEOUT);
     keys = keys(identity);
     authorities =
         clientAuth.equals("no") ? new TrustManager[0] : new TrustManager[] {TlsFiles.trust(config)};
-    expiryMs = identity.expiryMs();
     resumes = config.get(TlsOptions.TLS_SESSION_CACHING) && sessionSeconds > 0;
     shared = context(keys, authorities);
     shared.getServerSessionContext().setSessionTimeout(sessionSeconds);
@@ -61,9 +60,9 @@ final class ServerEngines {
     return engine;
   }
 
-  /// When the certificate ends, on the wall clock.
-  long expiryMs() {
-    return expiryMs;
+  @Override
+  public List<Identity> identities() {
+    return List.of(identity);
   }
 
   private static SSLParameters parameters(Config config, List<String> offered) throws IOException {

@@ -5,68 +5,130 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.peer.PeerRefusal;
+import io.trivet.raft.peer.PeerRefusedException;
+import io.trivet.raft.peer.PeerTls;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.TlsOptions;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
 /// TLS for one short talk with a node that is known by its address only. Believed is who shows a
 /// certificate of a trusted authority for that host.
 public final class SocketTls {
+  /// A short conversation, which must be safe to repeat.
+  @FunctionalInterface
+  public interface Exchange<T> {
+    T over(Socket socket) throws IOException;
+  }
+
   private SocketTls() {}
 
-  /// Secures a connection to the peer port of a seed, if the configuration wants it, with what the
-  /// files hold now.
+  /// Connects to a peer port, with TLS if the configuration wants it, and runs an exchange. While
+  /// `tls-cluster` allows plain text, an exchange whose TLS connection fails is repeated without.
   ///
-  /// @param plain stays the caller's to close
-  /// @return over which to speak
-  /// @throws IOException if a file cannot be used, or the other end is not believed
-  public static Socket toSeed(Config config, Socket plain, NodeAddress seed) throws IOException {
-    if (!config.get(TlsOptions.TLS_REPLICATION)) {
-      return plain;
-    }
-    SSLSocket secure = over(plain, seed, TlsFiles.read(config));
-    secure.startHandshake();
-    try {
-      CertificateNames names =
-          CertificateNames.of((X509Certificate) secure.getSession().getPeerCertificates()[0]);
-      if (!names.hasHost(seed.host())) {
-        throw new IOException("its certificate is not of " + seed.host() + ", but of " + names);
+  /// @param node that must be there; null for any
+  /// @param timeoutMs of the connect and of each read
+  public static <T> T withPeer(
+      Config config, @Nullable NodeId node, NodeAddress peer, int timeoutMs, Exchange<T> exchange)
+      throws IOException {
+    boolean isRequired = requiresTls(config);
+    IOException tlsFailure = null;
+    if (isRequired || (config.get(TlsOptions.TLS_CLUSTER) && TlsFiles.areUsable(config))) {
+      try (Socket plain = new Socket()) {
+        return exchange.over(toPeer(config, connect(plain, peer, timeoutMs), node, peer));
+      } catch (IOException e) {
+        if (isRequired || !isDisconnect(e)) {
+          throw e;
+        }
+        tlsFailure = HandshakeFailure.of(e) == HandshakeFailure.BROKEN ? null : e;
       }
-      return secure;
+    }
+    try (Socket plain = new Socket()) {
+      return exchange.over(connect(plain, peer, timeoutMs));
+    } catch (IOException e) {
+      throw tlsFailure != null && isDisconnect(e) ? tlsFailure : e;
+    }
+  }
+
+  private static boolean requiresTls(Config config) {
+    return config.get(TlsOptions.TLS_REPLICATION)
+        || config.isTlsClusterEnforced()
+        || TlsEnforcement.isRecorded(config);
+  }
+
+  private static boolean isDisconnect(IOException failure) {
+    return switch (failure) {
+      case ConnectException _ -> false;
+      case SSLException _, SocketException _ -> true;
+      case PeerRefusedException refused -> refused.refusal() == PeerRefusal.CLOSED;
+      default -> false;
+    };
+  }
+
+  private static Socket connect(Socket plain, NodeAddress peer, int timeoutMs) throws IOException {
+    plain.connect(
+        new InetSocketAddress(InetAddress.getByName(peer.host()), peer.port()), timeoutMs);
+    plain.setSoTimeout(timeoutMs);
+    return plain;
+  }
+
+  private static Socket toPeer(Config config, Socket plain, @Nullable NodeId node, NodeAddress peer)
+      throws IOException {
+    SSLSocket secure = over(plain, peer, TlsFiles.readOrLast(config));
+    secure.startHandshake();
+    if (config.get(TlsOptions.TLS_REPLICATION)) {
+      var shown = (X509Certificate) secure.getSession().getPeerCertificates()[0];
+      requireHost(shown, peer.host());
+      if (node != null) {
+        requireOf(shown, node, peer.host());
+      }
+    }
+    return secure;
+  }
+
+  private static void requireHost(X509Certificate certificate, String host) throws IOException {
+    try {
+      CertificateNames names = CertificateNames.of(certificate);
+      if (!names.hasHost(host)) {
+        throw new IOException("its certificate is not of " + host + ", but of " + names);
+      }
     } catch (CertificateParsingException e) {
       throw new IOException("the names of its certificate are ill-formed", e);
     }
   }
 
-  /// The same for the peer port of a node that is to join, whose certificate must also have its id.
-  public static Socket toNewNode(Config config, Socket plain, NodeId node, NodeAddress peer)
+  /// The other end of [#withPeer]: it takes any certificate of a trusted authority.
+  ///
+  /// @param firstByte which the caller has read from the socket
+  /// @return null if the connection stays in plain text
+  public static @Nullable Socket fromPeer(Config config, Socket plain, int firstByte)
       throws IOException {
-    Socket socket = toSeed(config, plain, peer);
-    if (socket instanceof SSLSocket secure) {
-      requireOf((X509Certificate) secure.getSession().getPeerCertificates()[0], node, peer.host());
+    boolean isOffered = config.get(TlsOptions.TLS_CLUSTER) && firstByte == PeerTls.FIRST_BYTE;
+    if (!isOffered && !requiresTls(config)) {
+      return null;
     }
-    return socket;
-  }
-
-  /// The other end of [#toNewNode]: it takes any certificate of a trusted authority.
-  public static Socket fromPeer(Config config, Socket plain) throws IOException {
-    if (!config.get(TlsOptions.TLS_REPLICATION)) {
-      return plain;
-    }
-    TlsFiles files = TlsFiles.read(config);
+    TlsFiles files = TlsFiles.readOrLast(config);
+    var consumed = new ByteArrayInputStream(new byte[] {(byte) firstByte});
     SslContextBuilder builder =
         SslContextBuilder.forServer(files.server().key(), files.server().chain())
             .sslProvider(SslProvider.JDK)
             .trustManager(files.authorities());
     SSLContext context = ((JdkSslContext) builder.build()).context();
-    var secure = (SSLSocket) context.getSocketFactory().createSocket(plain, null, true);
+    var secure = (SSLSocket) context.getSocketFactory().createSocket(plain, consumed, true);
     secure.setEnabledProtocols(files.protocols().toArray(String[]::new));
     secure.setNeedClientAuth(true);
     secure.startHandshake();
@@ -89,7 +151,7 @@ public final class SocketTls {
       throws IOException {
     try {
       CertificateNames names = CertificateNames.of(certificate);
-      if (!names.hasId(node) || !names.hasHost(host)) {
+      if (!names.areOf(node, host)) {
         throw new IOException(
             "the certificate's subject alternative names need %s and %s, and are %s"
                 .formatted(node, host, names));
@@ -99,13 +161,13 @@ public final class SocketTls {
     }
   }
 
-  /// The same for another member's port for clients, whose name is checked as clients do.
+  /// Secures a connection to another member's client port, and checks its name as clients do.
   public static Socket toClientPort(Config config, Socket plain, NodeAddress port)
       throws IOException {
     if (!GroupSettings.isKnownByTlsPort(config)) {
       return plain;
     }
-    SSLSocket secure = over(plain, port, TlsFiles.read(config));
+    SSLSocket secure = over(plain, port, TlsFiles.readOrLast(config));
     SSLParameters parameters = secure.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     secure.setSSLParameters(parameters);
@@ -117,7 +179,7 @@ public final class SocketTls {
   ///
   /// @throws IOException if one cannot be used
   public static SSLContext clientContext(Config config) throws IOException {
-    return context(TlsFiles.read(config));
+    return context(TlsFiles.readOrLast(config));
   }
 
   private static SSLSocket over(Socket plain, NodeAddress other, TlsFiles files)

@@ -6,6 +6,7 @@ import io.trivet.server.config.Option;
 import io.trivet.server.config.TlsOptions;
 import io.trivet.storage.disk.FileFailure;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -13,8 +14,11 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -35,6 +39,19 @@ record TlsFiles(
   private static final List<String> SPOKEN = List.of("TLSv1.3", "TLSv1.2");
   private static final String CERTIFICATE_FILES = ".*\\.(pem|crt|[0-9])";
 
+  private static final List<Option<String>> FILES =
+      List.of(
+          TlsOptions.TLS_CERT_FILE,
+          TlsOptions.TLS_KEY_FILE,
+          TlsOptions.TLS_CLIENT_CERT_FILE,
+          TlsOptions.TLS_CLIENT_KEY_FILE,
+          TlsOptions.TLS_CA_CERT_FILE,
+          TlsOptions.TLS_CA_CERT_DIR);
+
+  /// The last successful read of each node in this process, for [#readOrLast].
+  private static final Map<Config, TlsFiles> LAST =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   /// Reads all that the configuration names now.
   ///
   /// @throws IOException if that does not do; the message begins with the name of an option
@@ -49,7 +66,49 @@ record TlsFiles(
                 TlsOptions.TLS_CLIENT_KEY_FILE,
                 TlsOptions.TLS_CLIENT_KEY_FILE_PASS)
             : server;
-    return new TlsFiles(server, client, trust(config), protocols(config));
+    TlsFiles files = new TlsFiles(server, client, trust(config), protocols(config));
+    LAST.put(config.node(), files);
+    return files;
+  }
+
+  /// As [#read], but returns the last usable files during a renewal that is incomplete.
+  static TlsFiles readOrLast(Config config) throws IOException {
+    try {
+      return read(config);
+    } catch (IOException e) {
+      TlsFiles last = LAST.get(config.node());
+      if (last == null) {
+        throw e;
+      }
+      return last;
+    }
+  }
+
+  /// Whether the node has, or has had, the files for outgoing connections.
+  static boolean areUsable(Config config) {
+    try {
+      var _ = readOrLast(config);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// Metadata that changes when a file is written, replaced or removed. Follows symbolic links.
+  static List<String> versions(Config config) {
+    List<String> versions = new ArrayList<>();
+    for (Option<String> option :
+        FILES.stream().filter(each -> !config.get(each).isEmpty()).toList()) {
+      try {
+        Path path = file(config, option);
+        for (Path file : Files.isDirectory(path) ? certificateFiles(path) : List.of(path)) {
+          versions.add(file + " " + Files.readAttributes(file, "unix:ino,size,ctime"));
+        }
+      } catch (IOException | UncheckedIOException _) {
+        versions.add(option.name() + " is unreadable");
+      }
+    }
+    return versions;
   }
 
   /// Reads what is shown to who connects.

@@ -427,7 +427,6 @@ final class ConfigLoaderTest {
         .matches(line -> !Options.isHarmless(line));
     assertThat(warning("cluster-node-timeout 15000")).contains("group-promise-ms");
     assertThat(warning("cluster-announce-human-nodename a")).contains("node-id");
-    assertThat(warning("tls-cluster yes")).contains("tls-replication");
     assertThat(warning("cluster-preferred-endpoint-type unknown-endpoint")).contains("as ip");
   }
 

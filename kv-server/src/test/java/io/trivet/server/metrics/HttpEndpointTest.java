@@ -35,7 +35,7 @@ final class HttpEndpointTest {
   @BeforeEach
   void start() throws IOException {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    endpoint = HttpEndpoint.start(List.of(any), metrics, health, null, Thread::new);
+    endpoint = HttpEndpoint.start(List.of(any), metrics, health, null, null, Thread::new);
     port = endpoint.addresses().getFirst().getPort();
   }
 
@@ -174,7 +174,7 @@ final class HttpEndpointTest {
   @Test
   void namesTheAddressThatItCannotBind() {
     List<InetSocketAddress> taken = endpoint.addresses();
-    assertThatThrownBy(() -> HttpEndpoint.start(taken, metrics, health, null, Thread::new))
+    assertThatThrownBy(() -> HttpEndpoint.start(taken, metrics, health, null, null, Thread::new))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("127.0.0.1:" + port)
         .hasMessageContaining("in use");

@@ -42,7 +42,7 @@ final class SiteDeskTest {
             },
             work -> new Thread(work, "site-" + threadsMade.incrementAndGet()));
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    endpoint = HttpEndpoint.start(List.of(any), metrics, new Health(), desk, Thread::new);
+    endpoint = HttpEndpoint.start(List.of(any), metrics, new Health(), desk, null, Thread::new);
   }
 
   @AfterEach

@@ -85,6 +85,22 @@ final class GroupTlsTest {
     assertThat(failures(first)).isEmpty();
   }
 
+  @Test
+  void wildcardCertificateIdentifiesTheNodesOfItsDomain() throws Exception {
+    String port = ":" + nodes.port() + "\n";
+    String members = nodes.members("n2", "b.kv.test").replace(HOST + port, "a.kv.test" + port);
+    InetSocketAddress peer = InetSocketAddress.createUnresolved("a.kv.test", nodes.port());
+    nodes.trust = Growing::new;
+    nodes.serve(nodes.node("n1", members, authority, authority.issue("*.kv.test")));
+    Node n2 = nodes.node("n2", members, authority, authority.issue("*.kv.test"));
+    Node outsider =
+        nodes.node("n2", members.replace("b.kv", "b.x"), authority, authority.issue("*.x.test"));
+
+    SocketTls.requireOwn(n2.config(), new NodeId("n2"), "b.kv.test");
+    assertThat(nodes.connect(n2, peer).ask("hello")).isEqualTo("hello");
+    assertThat(nodes.connect(outsider, peer).ask("hello")).isEqualTo(TlsNodes.END);
+  }
+
   /// The JDK spells out the zeroes of an address that it has looked up.
   @Test
   void memberAtAnIpv6AddressIsKnownHoweverThatIsWritten() throws Exception {
@@ -321,7 +337,6 @@ final class GroupTlsTest {
 
     Path own = Path.of(n1.config().fileName()).getParent();
     TlsNodes.write(own, other, other.issue("n1", HOST));
-    assertThat(nodes.connect(n2).ask("not yet")).isEqualTo("not yet");
     n1.set("tls-cert-file", own.resolve("node.crt").toString());
 
     assertThat(open.ask("after")).isEqualTo("after");
