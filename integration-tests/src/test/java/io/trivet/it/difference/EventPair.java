@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// Sends the same steps to a reference and to a node, and compares the keyspace events of each.
+/// With Redis, it also compares the hits and misses.
 final class EventPair implements AutoCloseable {
   private static final String END = "end of the step";
 
@@ -48,6 +49,7 @@ final class EventPair implements AutoCloseable {
       Outcome our = ours.run(step);
       if (areAlike(step, theirs, our)) {
         compare(step, theirs.events(), our.events(), seed);
+        compareLookups(step, theirs.lookups(), our.lookups(), seed);
       } else if (!onlyMisses(theirs.events()) || !onlyMisses(our.events())) {
         return;
       }
@@ -84,6 +86,18 @@ final class EventPair implements AutoCloseable {
       differences.putIfAbsent(
           step.requests().getFirst().getFirst().toLowerCase(Locale.ROOT),
           "seed %d: %s%n  %-6s %s%n  ours   %s".formatted(seed, step, reference, theirs, our));
+    }
+  }
+
+  private void compareLookups(Step step, List<Long> theirs, List<Long> our, long seed) {
+    // Redis counts a stream of XREADGROUP twice, and Trivet may repeat a script.
+    boolean isComparable =
+        step.requests().size() == 1
+            && !step.requests().getFirst().getFirst().matches("(?i)xreadgroup|eval.*|fcall.*");
+    if (reference == Reference.REDIS && isComparable && !theirs.equals(our)) {
+      differences.putIfAbsent(
+          step.requests().getFirst().getFirst().toLowerCase(Locale.ROOT),
+          "seed %d: %s counts [hits, misses] %s instead of %s".formatted(seed, step, our, theirs));
     }
   }
 
@@ -141,16 +155,20 @@ final class EventPair implements AutoCloseable {
     ours.close();
   }
 
-  private record Outcome(List<WireReply> replies, List<String> events) {}
+  private record Outcome(List<WireReply> replies, List<String> events, List<Long> lookups) {}
 
   /// A client of one server, and one who listens to it.
   private static final class Side {
     private final Wire client;
     private final Wire listener;
+    private final Wire observer;
+    private long hits;
+    private long misses;
 
     Side(int port, String flags) throws IOException {
       client = Wire.connect(port);
       listener = Wire.connect(port);
+      observer = Wire.connect(port);
       client.call("CONFIG", "SET", "notify-keyspace-events", flags);
       listener.call("PSUBSCRIBE", "__*");
     }
@@ -170,10 +188,28 @@ final class EventPair implements AutoCloseable {
         events.add(message.get(3).text() + " " + message.get(2).text());
       }
       events.removeIf(event -> event.startsWith("expired ")); // comes in any later step
+      List<Long> lookups = newLookups();
       if (replies.stream().anyMatch(Side::isFaultInWords)) {
         events.removeIf(event -> event.startsWith("keymiss "));
+        return new Outcome(replies, events, List.of());
       }
-      return new Outcome(replies, events);
+      return new Outcome(replies, events, lookups);
+    }
+
+    /// The hits and misses since the last call.
+    private List<Long> newLookups() throws IOException {
+      List<Long> now =
+          observer
+              .call("INFO", "stats")
+              .text()
+              .lines()
+              .filter(line -> line.startsWith("keyspace_"))
+              .map(line -> Long.valueOf(line.substring(line.indexOf(':') + 1)))
+              .toList();
+      List<Long> added = List.of(now.get(0) - hits, now.get(1) - misses);
+      hits = now.get(0);
+      misses = now.get(1);
+      return added;
     }
 
     /// Whether such a request has missed a key depends on what is checked first.
@@ -184,7 +220,8 @@ final class EventPair implements AutoCloseable {
 
     void close() throws IOException {
       try (client;
-          listener) {
+          listener;
+          observer) {
         client.call("RESET");
         client.call("CONFIG", "SET", "notify-keyspace-events", "");
       }

@@ -55,6 +55,7 @@ public final class ValueWriter {
               : type(collection.type());
       return Payload.seal(RdbType.version(type), out -> write(collection, type, out));
     }
+    txn.raiseMisses(false); // the key has been counted
     int length = txn.stringLength(key);
     Payload.requireRoom(length);
     Bytes string = txn.stringRange(key, 0, length);

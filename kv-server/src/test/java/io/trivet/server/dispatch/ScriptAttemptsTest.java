@@ -73,6 +73,7 @@ final class ScriptAttemptsTest {
     String walk = "local k,n='k0',0 while k do k=redis.call('get',k) n=n+1 end return n";
     assertThat(client.ask("EVAL", walk, "0")).isEqualTo(":501\r\n");
     assertThat(node.access().storage().hits() - hitsBefore).isBetween(500L, 520L);
+    assertThat(node.disk().heldLoads()).isGreaterThan(480);
   }
 
   @Test

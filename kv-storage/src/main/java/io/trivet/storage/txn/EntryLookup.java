@@ -70,6 +70,11 @@ final class EntryLookup implements Keyspace.ReadCounts {
   private long hits;
   private long misses;
 
+  /// Counted when the transaction ends, unless its command has to run again.
+  private int pendingHits;
+
+  private int pendingMisses;
+
   EntryLookup(KeyspaceTxn txn, EntrySet entries, KeyArena keys, EntryChanges changes) {
     this.txn = txn;
     this.keyspace = txn.keyspace();
@@ -87,6 +92,11 @@ final class EntryLookup implements Keyspace.ReadCounts {
   }
 
   void forget() {
+    if ((pendingHits | pendingMisses) != 0) {
+      hits += pendingHits;
+      misses += pendingMisses;
+      discardCounts();
+    }
     expectedLength = NO_KEY;
     pageReadCheck = null;
     heldPageBytes = 0;
@@ -292,17 +302,32 @@ final class EntryLookup implements Keyspace.ReadCounts {
     raisesMisses = isTrue;
   }
 
-  /// Counts a read as a hit or a miss; returns whether the key exists.
+  /// Counts a lookup as a hit or a miss, unless it is for a write; returns whether the key exists.
   boolean count(Entry entry) {
-    if (entry.isLive()) {
-      hits++;
-      return true;
+    if (!raisesMisses) {
+      return entry.isLive();
     }
-    misses++;
-    if (raisesMisses) {
+    boolean isHit = countSilently(entry);
+    if (!isHit) {
       txn.events().add(KeyEvent.KEYMISS, entry);
     }
+    return isHit;
+  }
+
+  /// Counts a hit or a miss, and raises no event.
+  boolean countSilently(Entry entry) {
+    if (entry.isLive()) {
+      pendingHits++;
+      return true;
+    }
+    pendingMisses++;
     return false;
+  }
+
+  /// Forgets the hits and misses of this transaction, whose work will be repeated.
+  void discardCounts() {
+    pendingHits = 0;
+    pendingMisses = 0;
   }
 
   @Override

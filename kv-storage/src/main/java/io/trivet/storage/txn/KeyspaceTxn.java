@@ -201,8 +201,8 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
     }
   }
 
-  /// From now on a read that does not find its key raises [KeyEvent#KEYMISS], or does not: a key
-  /// that is looked at only to be written is not missed.
+  /// Sets whether the next lookups count as hits and misses, and raise [KeyEvent#KEYMISS]. Those
+  /// for a write do not, nor does a second look at the same key.
   public void raiseMisses(boolean isTrue) {
     lookup.raiseMisses(isTrue);
   }
@@ -241,6 +241,11 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
   /// Whether a key exists. That is no access: the access clock stays as it is.
   public boolean exists(Bytes key) {
     return lookup.count(lookup.entry(key));
+  }
+
+  /// Like [#exists], but always counts a hit or a miss, and never raises [KeyEvent#KEYMISS].
+  public boolean countLookup(Bytes key) {
+    return lookup.countSilently(lookup.entry(key));
   }
 
   /// Notes an access to a key; returns whether it exists.

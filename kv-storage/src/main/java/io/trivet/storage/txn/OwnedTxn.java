@@ -209,6 +209,11 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
     events.forgetMisses();
   }
 
+  /// The lookups so far count as neither hits nor misses.
+  public void discardLookups() {
+    lookup.discardCounts();
+  }
+
   /// An exception has broken off what this transaction was for; its commit follows as always.
   ///
   /// A lack of room, a cold page or a reservation takes back all that an undo was kept for. If half
@@ -217,6 +222,9 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
   public void breakOff(Throwable cause) {
     boolean lacksRoom = cause instanceof FrameTooLargeException || cause instanceof NoRoomException;
     boolean mustWait = cause instanceof ColdMissException || cause instanceof ReservedException;
+    if (lacksRoom || mustWait) {
+      lookup.discardCounts();
+    }
     if (lacksRoom || (mustWait && frame.ownBytes() > 0)) {
       takeBack();
     } else if (mustWait) {

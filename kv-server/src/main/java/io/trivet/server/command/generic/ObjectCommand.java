@@ -61,13 +61,13 @@ public final class ObjectCommand {
   }
 
   private static Reply encoding(Call call, KeyspaceTxn txn) {
-    Encoding encoding = txn.encoding(call.get(KEY));
+    Encoding encoding = txn.countLookup(call.get(KEY)) ? txn.encoding(call.get(KEY)) : null;
     return encoding == null ? Reply.absent() : Reply.bulk(encoding.wireName());
   }
 
   private static Reply frequency(Call call, KeyspaceTxn txn) {
     Bytes key = call.get(KEY);
-    if (txn.type(key) == null) {
+    if (!txn.countLookup(key)) {
       return Reply.absent();
     }
     if (!txn.keyspace().accessClock().countsFrequency()) {
@@ -78,7 +78,7 @@ public final class ObjectCommand {
 
   private static Reply idleTime(Call call, KeyspaceTxn txn) {
     Bytes key = call.get(KEY);
-    if (txn.type(key) == null) {
+    if (!txn.countLookup(key)) {
       return Reply.absent();
     }
     if (txn.keyspace().accessClock().countsFrequency()) {
@@ -88,6 +88,6 @@ public final class ObjectCommand {
   }
 
   private static Reply references(Call call, KeyspaceTxn txn) {
-    return txn.type(call.get(KEY)) == null ? Reply.absent() : Reply.integer(1);
+    return txn.countLookup(call.get(KEY)) ? Reply.integer(1) : Reply.absent();
   }
 }

@@ -112,9 +112,11 @@ public final class Set {
   }
 
   private static boolean conditionHolds(Call call, Bytes key, KeyspaceTxn txn) {
-    return (call.has(NX) || call.has(XX))
-        ? txn.exists(key) == call.has(XX)
-        : Comparison.holds(call, key, txn);
+    if (call.has(NX) || call.has(XX)) {
+      return txn.exists(key) == call.has(XX);
+    }
+    txn.raiseMisses(txn.type(key) != null); // Redis counts a hit here, but no miss
+    return Comparison.holds(call, key, txn);
   }
 
   /// Stores a string and raises its events.

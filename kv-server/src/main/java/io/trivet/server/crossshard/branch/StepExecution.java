@@ -217,7 +217,11 @@ final class StepExecution implements BranchTask.Work {
             txn,
             holder,
             commands.scope(List.of(run)),
-            () -> commands.withoutTouch().execute(txn, scratch, List.of(run)));
+            () -> {
+              List<Item> items = commands.withoutTouch().execute(txn, scratch, List.of(run));
+              txn.discardLookups(); // it is the check of a write
+              return items;
+            });
       }
       case Operation.AdvanceClock(long timeUs) ->
           List.of(Item.of(Reply.integer(txn.keyspace().scriptClock().advance(timeUs))));

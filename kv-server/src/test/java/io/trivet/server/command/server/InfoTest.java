@@ -54,6 +54,15 @@ final class InfoTest {
   }
 
   @Test
+  void writesCountNoLookupsAndReadsCountEachKeyOnce() {
+    for (String request :
+        List.of("INCR n", "APPEND n 1", "SETNX m 1", "DUMP n", "OBJECT ENCODING x")) {
+      client.ask(request.split(" "));
+    }
+    assertThat(client.ask("INFO", "stats")).contains("keyspace_hits:1\r", "keyspace_misses:1\r");
+  }
+
+  @Test
   void countsCommandsAndErrors() {
     client.ask("SET", "k", "v");
     client.ask("GET", "k");
