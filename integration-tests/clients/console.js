@@ -95,6 +95,8 @@ test('the figures show clients, hit rate, latency, disk use and that there is no
   await shown('#figures > div', /^Latency[\d.<]+ [µm]smean/);
   await shown('#figures > div', /^Disk used<?\d+%n\d: .+ free of /);
   await shown('#figures > div', /^Last backupNone$/);
+  await shown('#figures .warn', /^None$/);
+  await shown('#figures > div', /^Memory used.+all reachable copies; primaries /);
 });
 
 test('polling stays out of the slow log', async () => {

@@ -98,6 +98,7 @@ final class PictureJson {
     put(json, "diskFreeBytes", view.field("trivet_disk_free_bytes"));
     put(json, "diskBytes", view.field("trivet_disk_size_bytes"));
     put(json, "lastBackupSeconds", view.field("trivet_backup_last_time"));
+    json.put("isPersistent", !view.field("aof_enabled").equals("0"));
     json.put("isArchiveFailing", view.field("trivet_archive_status").equals("err"));
     if (view.equals(part.primary())) {
       json.putAll(times);

@@ -11,10 +11,8 @@ const figure = (name, ...value) => el('div.card', el('dt', name), el('dd', value
 const copiesOf = (shards) => shards.flatMap((shard) => shard.copies);
 
 export function figures(picture) {
-  const {kind, nodes, shards} = picture;
+  const {kind, shards} = picture;
   const primaries = shards.map(primaryOf).filter(Boolean);
-  const used = sum(primaries, (copy) => copy.usedBytes);
-  const limit = kind === 'cluster' ? fullest(nodes, shards) : primaries[0]?.limitBytes > 0 && `of ${bytes(primaries[0].limitBytes)}`;
   const part = () => primaries.length < shards.length && el('small', 'available shards only');
   return [
     figure('Commands per second', count(load(shards)), sparkline(past.map((each) => load(each.shards)))),
@@ -22,7 +20,7 @@ export function figures(picture) {
     hitRate(),
     clients(shards),
     figure('Keys', count(sum(primaries, (copy) => copy.keys)), part()),
-    figure('Memory used', bytes(used), part() || (limit && el('small', limit))),
+    memory(picture),
     disk(picture),
     backup(picture),
     kind !== 'single' && replicationLag(shards),
@@ -65,6 +63,16 @@ function clients(shards) {
     blocked > 0 && el('small', `${count(blocked)} blocked`));
 }
 
+/** Standbys take memory too, and count against the limit of their node. */
+function memory({kind, nodes, shards}) {
+  const copies = copiesOf(shards);
+  const used = (some) => bytes(sum(some, (copy) => copy.usedBytes));
+  const notes = kind === 'single'
+    ? [copies[0].limitBytes > 0 && `of ${bytes(copies[0].limitBytes)}`]
+    : [`all reachable copies; primaries ${used(shards.map(primaryOf).filter(Boolean))}`, fullest(nodes, shards)];
+  return figure('Memory used', used(copies), ...notes.filter(Boolean).map((note) => el('small', note)));
+}
+
 function disk({kind, shards}) {
   const share = (copy) => 1 - copy.diskFreeBytes / copy.diskBytes;
   const [top] = copiesOf(shards).filter((copy) => copy.diskBytes > 0).sort((one, other) => share(other) - share(one));
@@ -76,11 +84,12 @@ function disk({kind, shards}) {
 /** A backup covers all shards, and the members that were primaries then remember it. */
 function backup({nodes, shards}) {
   const copies = copiesOf(shards);
+  if (copies.some((copy) => !copy.isPersistent)) return figure('Last backup', NONE, el('small', 'persistence is off'));
   const atSeconds = Math.max(0, ...copies.map((copy) => copy.lastBackupSeconds ?? 0));
   const nowSeconds = Math.max(0, ...nodes.map((node) => node.nowUs ?? 0)) / 1e6;
   const isComplete = copies.every((copy) => copy.lastBackupSeconds !== undefined);
   const age = `${duration(Math.max(1, Math.round(nowSeconds - atSeconds)))} ago`;
-  return figure('Last backup', atSeconds ? age : isComplete ? 'None' : 'Unknown',
+  return figure('Last backup', atSeconds ? age : isComplete ? el('b.warn', 'None') : 'Unknown',
     atSeconds > 0 && el('small', time(atSeconds * 1000)),
     copies.some((copy) => copy.isArchiveFailing) && el('small', el('b.warn', 'WAL archiving is failing')));
 }

@@ -28,8 +28,8 @@ export function drawCensus(census, kind) {
   patch(byId('coverage'), problems(census.problems), coverage(census));
   const isCluster = kind === 'cluster';
   patch(byId('largest'), census.largest.length === 0
-    ? el('p.quiet', 'No keys are in memory.')
-    : table({Key: 'text', Type: '', [isCluster ? 'Shard' : 'DB']: 'number.minor', Memory: 'number'},
+    ? el('p.quiet', 'No keys were found.')
+    : table({Key: 'text', Type: '', [isCluster ? 'Shard' : 'DB']: 'number.minor', Size: 'number'},
       census.largest.map((key) =>
         [el('code', word(key.name)), tag(key.type), isCluster ? key.shard : key.database, bytes(key.bytes)])));
 }
@@ -39,11 +39,11 @@ function coverage({types, keys, isSample, problems}) {
   const at = time(Date.now());
   if (counted === 0 && problems.length > 0) return false;
   if (isSample) {
-    return el('p.note.warn', el('b', 'A sample'), ` of ${count(counted)} of the ${some(keys, 'key')}, at ${at}. `,
+    return el('p.note.warn', el('b', 'A sample'), ` of the ${some(keys, 'key')}, with ${count(counted)} in memory, at ${at}. `,
       'Keys that were not scanned may be larger.');
   }
   return el('p.quiet', counted < keys
-    ? `Scanned ${count(counted)} of ${some(keys, 'key')} at ${at}. Keys that are only on disk were not read.`
+    ? `Scanned all keys at ${at}: ${count(counted)} of ${some(keys, 'key')} are in memory.`
     : `Scanned all keys at ${at}: ${some(counted, 'key')}.`);
 }
 

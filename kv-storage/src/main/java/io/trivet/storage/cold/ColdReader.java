@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Brings cold keys into memory, on threads of its own so that nobody else waits for the disk.
@@ -184,6 +185,37 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
   /// @throws UncheckedIOException with a [StoreException] if the store cannot be read
   @Override
   public void visit(int space, int slot, long fromOrder, long toOrder, Visitor visitor) {
+    visitRows(
+        space,
+        slot,
+        fromOrder,
+        toOrder,
+        (order, key, entry, _) -> visitor.key(order, key, entry.kind(), entry.expiresAtMs()));
+  }
+
+  @Override
+  public void visitSizes(
+      int space, int slot, long fromOrder, long toOrder, Predicate<ColdKeys.SizedKey> visitor) {
+    StoredSizes sizes = new StoredSizes(store, space, slot);
+    visitRows(
+        space,
+        slot,
+        fromOrder,
+        toOrder,
+        (order, key, entry, cursor) -> {
+          long bytes = sizes.of(key, entry, cursor);
+          return visitor.test(
+              new ColdKeys.SizedKey(order, key, entry.kind(), entry.expiresAtMs(), bytes));
+        });
+  }
+
+  /// Takes the start of each entry row, with the cursor at that row; returns false to stop.
+  @FunctionalInterface
+  private interface RowVisitor {
+    boolean row(long order, Bytes key, EntryRow start, StoreCursor cursor) throws StoreException;
+  }
+
+  private void visitRows(int space, int slot, long fromOrder, long toOrder, RowVisitor visitor) {
     byte[] from = StoreKey.entriesFrom(space, slot, fromOrder);
     byte[] to = StoreKey.entriesFrom(space, slot, toOrder);
     try (StoreCursor cursor = store.cursor(from, to)) {
@@ -198,7 +230,7 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
         }
         byte[] key = Arrays.copyOfRange(row, StoreKey.ENTRY_KEY_AT, row.length);
         long order = StoreKey.readOrder(row);
-        if (!visitor.key(order, Bytes.of(key), entry.kind(), entry.expiresAtMs())) {
+        if (!visitor.row(order, Bytes.of(key), entry, cursor)) {
           return;
         }
       }

@@ -2,6 +2,7 @@ package io.trivet.storage.keyspace;
 
 import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.value.Bytes;
+import java.util.function.Predicate;
 
 /// The keys that the checkpoint store has, for walks over a whole database and for lasting
 /// transactions.
@@ -12,6 +13,13 @@ public interface ColdKeys {
   /// Shows the stored keys of a slot whose hash order is in `[fromOrder, toOrder)`, by ascending
   /// order, until the visitor has enough.
   void visit(int space, int slot, long fromOrder, long toOrder, Visitor visitor);
+
+  /// Like [#visit], with the size of each value. It loads nothing into the keyspace.
+  default void visitSizes(
+      int space, int slot, long fromOrder, long toOrder, Predicate<SizedKey> visitor) {}
+
+  /// A stored key, with the approximate bytes of its value.
+  record SizedKey(long order, Bytes key, RecordKind kind, long expiresAtMs, long valueBytes) {}
 
   /// Brings a key into memory for a lasting transaction that holds its slot. It waits for no room:
   /// who makes room may be waiting for that slot.

@@ -168,6 +168,16 @@ public final class PageSet {
     return bytes;
   }
 
+  /// The [#contentBytes] of a stored collection, from its header row alone; 0 if that is gone.
+  ///
+  /// @throws CorruptPageException if the row is invalid
+  public static <X extends Exception> long storedContentBytes(RowSource<X> source) throws X {
+    byte[] row = source.read(Cell.NO_BYTES);
+    return row == null
+        ? 0
+        : HeaderRow.decode(row).roots().stream().mapToLong(HeaderRow.Root::bytes).sum();
+  }
+
   /// Another meter counts its memory from now on. It must share no leaf with a fork.
   public void moveTo(PageMeter meter) {
     memory.moveTo(meter);

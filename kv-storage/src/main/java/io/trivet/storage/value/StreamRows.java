@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// together, so that the index of a stream is read without its blocks.
 ///
 /// Kinds 6 ([ReleasedEntry]), 7 ([Idempotency]) and 8 ([ProducedEntry]) need peer version 3.
-final class StreamRows {
+public final class StreamRows {
   private static final byte HEAD = 0;
   private static final byte BLOCK = 1;
   private static final byte GROUP = 2;
@@ -67,6 +67,18 @@ final class StreamRows {
 
   private static Bytes ofBlock(byte kind, StreamId base) {
     return Bytes.of(put(ByteBuffer.allocate(1 + TWO_NUMBERS).put(kind), base).array());
+  }
+
+  /// What the names of all summaries begin with.
+  public static byte[] summaryPrefix() {
+    return new byte[] {SUMMARY};
+  }
+
+  /// The size of the block that the value of a summary describes; 0 if it is invalid.
+  public static int blockBytes(byte[] summary) {
+    return summary.length == SUMMARY_BYTES
+        ? ByteBuffer.wrap(summary).getInt(2 * TWO_NUMBERS + Integer.BYTES)
+        : 0;
   }
 
   static boolean isBlock(byte[] row) {

@@ -46,8 +46,9 @@ final class Memory {
       CommandSpec.named("MEMORY|CENSUS")
           .since("7.2.0")
           .group(CommandGroup.SERVER)
-          .summary("Counts some of the keys in memory by type, and names the largest of them.")
-          .complexity("O(1) a call, O(N) for all calls together, N being the keys in memory")
+          .summary(
+              "Counts some of the keys in memory by type, and names the largest, also on disk.")
+          .complexity("O(1) a call, O(N) for all calls together, N being the number of keys")
           .hints("nondeterministic_output")
           .flags(CommandFlag.ADMIN)
           .arguments(CURSOR)
