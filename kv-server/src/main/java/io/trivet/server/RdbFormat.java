@@ -3,6 +3,7 @@ package io.trivet.server;
 import io.trivet.server.rdb.RdbFile;
 import io.trivet.server.rdb.StoredValueWriter;
 import io.trivet.server.reply.CommandError;
+import io.trivet.server.view.Snapshots;
 import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.StoredValue;
 import io.trivet.storage.value.Bytes;
@@ -27,7 +28,7 @@ public final class RdbFormat {
       OutputStream target,
       Runnable onKey)
       throws IOException {
-    return new RdbFile(snapshots, nowMs, withFieldTimes).write(target, onKey);
+    return new RdbFile(Snapshots.of(snapshots), nowMs, withFieldTimes).write(target, onKey);
   }
 
   /// A value as DUMP gives it.

@@ -165,6 +165,7 @@ final class ExportTest {
     try {
       // Values above half of this go in parts, as the long stream would with its deleted entry.
       assertThat(ask(CLUSTER_PORT, "CONFIG", "SET", "proto-max-bulk-len", "1mb")).isEqualTo("OK");
+      assertThat(ask(CLUSTER_PORT, "CONFIG", "SET", "cluster-discovery", "no")).isEqualTo("OK");
       String into = "--into=" + CLUSTER_PORT;
       assertThat(run(new Restore(), backups, into)).contains("keys of the backup, digest");
       assertThatThrownBy(() -> run(new Restore(), backups, into)).hasMessageContaining("has keys");
@@ -257,8 +258,8 @@ final class ExportTest {
 
   /// The first node has the primary of one shard, the standby of another and the voter of a third.
   private static void checkPorts() throws IOException {
-    assertThat(rdb(CLUSTER_PORT, "--rdb"))
-        .contains("use kv export for a consistent copy of all shards");
+    assertThat(rdb(CLUSTER_PORT, "--rdb")).contains("finished with success");
+    assertThat(loaded()).isEqualTo(original);
     assertThat(rdb(CLUSTER_PORT, "--functions-rdb")).contains("finished with success");
     int copies = 0;
     for (int port = CLUSTER_PORT + 1; port <= CLUSTER_PORT + 3; port++) {

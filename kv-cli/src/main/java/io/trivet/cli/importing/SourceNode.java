@@ -1,5 +1,6 @@
 package io.trivet.cli.importing;
 
+import io.trivet.cli.bench.process.InfoFields;
 import io.trivet.cli.ingest.Words;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Login;
@@ -96,7 +97,7 @@ final class SourceNode implements Closeable {
   /// The server itself, or all primaries of its cluster in the order of their slots.
   List<SourceNode> primaries() throws IOException {
     try {
-      return ask("INFO").text().contains("cluster_enabled:1")
+      return "1".equals(InfoFields.parse(ask("INFO").text()).fields().get("cluster_enabled"))
           ? primariesOfCluster()
           : List.of(twin());
     } finally {
@@ -159,6 +160,7 @@ final class SourceNode implements Closeable {
     RespClient open = logIn();
     try {
       greet(open, "CLIENT", "NO-TOUCH", "ON"); // where it is known
+      greet(open, "CLIENT", "CAPA", "topology"); // for a Trivet with cluster-discovery no
       RespValue shown = nodeId.isEmpty() ? null : greet(open, "CLUSTER", "MYID");
       if (shown != null && !(shown instanceof RespValue.Bulk && shown.text().equals(nodeId))) {
         throw failure(

@@ -2,6 +2,7 @@ package io.trivet.cli.ingest;
 
 import io.trivet.cli.bench.process.InfoFields;
 import io.trivet.cli.node.ClientPort;
+import io.trivet.cli.node.HiddenTopology;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.node.NodeInfo;
 import io.trivet.cli.resp.RespClient;
@@ -82,7 +83,7 @@ public final class Shards {
       readMap(map, login);
     } else {
       rules = PlacementRules.NONE;
-      List<Way> members = members(client.call("CLUSTER", "SLOTS"));
+      List<Way> members = members(HiddenTopology.call(client, "CLUSTER", "SLOTS"));
       // Two groups that are set up alike differ in nothing but their processes.
       boolean isAmongThem = members.stream().anyMatch(way -> runs(way, info.get("run_id")));
       ways.add(isAmongThem ? members : List.of());
@@ -211,7 +212,7 @@ public final class Shards {
       return map(client).clusterId();
     }
     List<String> members = new ArrayList<>();
-    for (List<RespValue> place : places(client.call("CLUSTER", "SLOTS"))) {
+    for (List<RespValue> place : places(HiddenTopology.call(client, "CLUSTER", "SLOTS"))) {
       members.add(
           "%s:%d=%s"
               .formatted(place.get(0).text(), Words.number(place.get(1)), place.get(2).text()));

@@ -37,7 +37,7 @@ public record ClientPort(ServerAddress address, Login login) {
     try (RespClient client = connect(timeoutMs)) {
       RespValue reply;
       try {
-        reply = client.call(words);
+        reply = HiddenTopology.call(client, words);
       } catch (IOException e) {
         throw silent(e);
       }

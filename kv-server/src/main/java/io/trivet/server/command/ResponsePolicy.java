@@ -20,7 +20,7 @@ public enum ResponsePolicy {
   RANDOM_KEY,
   /// The slots of all, in the requested order and up to the requested limit.
   SLOT_STATS,
-  /// The newest entries of all command logs, or their number.
+  /// The newest entries of the reachable nodes' command logs, their number, or OK.
   COMMAND_LOG,
   /// This node's INFO, with the key counts of all.
   INFO,

@@ -35,7 +35,7 @@ final class RoutingHints {
       case SAME -> Set.of("all_succeeded", NONE);
       case ANY -> Set.of("one_succeeded");
       case CURSOR, RANDOM_KEY, INFO -> Set.of("special");
-      case COMMAND_LOG -> Set.of("agg_sum", NONE);
+      case COMMAND_LOG -> Set.of("agg_sum", "all_succeeded", NONE);
       case ELEMENTS, ELEMENTS_BY_KEY, SLOT_STATS, MONITOR, SUBSCRIPTION -> Set.of(NONE);
     };
   }

@@ -168,6 +168,14 @@ public final class ClusterOptions {
                   + " shards have used on one node within two minutes, if it has at most 10,000"
                   + " keys and 4 MiB. Such a prefix then stays in one shard, however much it grows.");
 
+  public static final Option<Boolean> CLUSTER_DISCOVERY =
+      yesNo("cluster-discovery")
+          .atRunTime()
+          .byDefault(true)
+          .means(
+              "Whether clients can discover the topology on a node port or in a group. With no, INFO, HELLO"
+                  + " and CLUSTER present a standalone Redis. Shard ports and the kv command are not affected.");
+
   private ClusterOptions() {}
 
   static OptionSection section() {
@@ -190,7 +198,8 @@ public final class ClusterOptions {
             FORWARD_TIMEOUT_MS,
             FORWARD_ORDERING,
             ATOMIC_MULTI_KEY_COMMANDS,
-            AUTO_COLOCATE));
+            AUTO_COLOCATE,
+            CLUSTER_DISCOVERY));
   }
 
   /// The host to which clients are sent for this node; empty if the configuration names none.

@@ -40,6 +40,7 @@ public final class ClusterWideOptions {
           ClusterOptions.FORWARD_ORDERING,
           ClusterOptions.ATOMIC_MULTI_KEY_COMMANDS,
           ClusterOptions.AUTO_COLOCATE,
+          ClusterOptions.CLUSTER_DISCOVERY,
           NetworkOptions.TIMEOUT,
           NetworkOptions.PROTO_MAX_BULK_LEN,
           NetworkOptions.CLIENT_QUERY_BUFFER_LIMIT,

@@ -136,6 +136,9 @@ public final class CommandRecorder implements CommandObserver {
 
   private void count(
       CommandSpec spec, Session session, Request request, long durationNs, boolean failed) {
+    if (!spec.isSingleKey() && session.isNodeRelay()) {
+      return; // the client's node has counted it
+    }
     OfThread own = mine.get();
     own.stats.record(spec.id(), durationNs, failed);
     own.count();

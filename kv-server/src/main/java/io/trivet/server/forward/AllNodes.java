@@ -26,12 +26,16 @@ import org.jspecify.annotations.Nullable;
 /// | SUBSCRIBE and the like | learn the new counts before the reply leaves |
 /// | MONITOR | send their lines from before the reply on |
 /// | INFO | count their keys, if they answer in time |
+/// | SLOWLOG, COMMANDLOG | add their logs, if they answer in time |
 /// | any other | execute it; one that does not answer makes it fail |
 ///
 /// Threads: the client's event loop.
 final class AllNodes {
   /// Health checks use INFO, and `kv` waits a second for it.
   private static final int INFO_TIMEOUT_MS = 500;
+
+  /// Longer, because nothing in the reply shows that a node is missing.
+  private static final int COMMAND_LOG_TIMEOUT_MS = 2_000;
 
   private final Client client;
   private final LaneLoop lanes;
@@ -101,15 +105,15 @@ final class AllNodes {
             .toList();
     Gathering gathering = gathering(spec, merge, nodes, own);
     for (int i = 0; i < nodes.size(); i++) {
-      ask(nodes.get(i), KeyspaceMerge.REQUEST, withinInfoTimeout(gathering.part(i + 1)));
+      ask(nodes.get(i), KeyspaceMerge.REQUEST, within(INFO_TIMEOUT_MS, gathering.part(i + 1)));
     }
     return RequestState.WAITING;
   }
 
-  private Consumer<WholeReply> withinInfoTimeout(Consumer<WholeReply> part) {
+  private Consumer<WholeReply> within(int timeoutMs, Consumer<WholeReply> part) {
     AtomicReference<Consumer<WholeReply>> next = new AtomicReference<>(part);
     Consumer<WholeReply> once = reply -> next.getAndSet(WholeReply::release).accept(reply);
-    lanes.schedule(() -> pending.goOn(() -> once.accept(nodeDown())), INFO_TIMEOUT_MS);
+    lanes.schedule(() -> pending.goOn(() -> once.accept(nodeDown())), timeoutMs);
     return once;
   }
 
@@ -118,7 +122,8 @@ final class AllNodes {
     SpecialMerge merge = CommandLogMerge.of(spec, request, client.session().server().config());
     Gathering gathering = gathering(spec, merge, nodes, own);
     for (int i = 0; i < nodes.size(); i++) {
-      ask(nodes.get(i), request, gathering.part(i + 1));
+      Consumer<WholeReply> part = gathering.part(i + 1);
+      ask(nodes.get(i), request, merge == null ? part : within(COMMAND_LOG_TIMEOUT_MS, part));
     }
     return RequestState.WAITING;
   }

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Merges the nodes' replies to GET and LEN of SLOWLOG and COMMANDLOG into those of one log. The
-/// ids of their entries are times, so the highest is the newest.
+/// Merges the nodes' replies to SLOWLOG and COMMANDLOG into those of one log, and skips nodes that
+/// do not answer. The ids of the entries are times, so the highest is the newest.
 ///
 /// @param count the most entries that GET returns
 /// @param maxLength of one log
@@ -46,7 +46,17 @@ record CommandLogMerge(long count, long maxLength) implements SpecialMerge {
   }
 
   @Override
-  public void write(List<WholeReply> replies, ByteBuf out) {
+  public boolean takesErrors() {
+    return true;
+  }
+
+  @Override
+  public void write(List<WholeReply> all, ByteBuf out) {
+    List<WholeReply> replies = all.stream().filter(reply -> !reply.isError()).toList();
+    if (replies.isEmpty() || replies.getFirst().startsWith("+")) {
+      all.getFirst().copyRest(out);
+      return;
+    }
     if (!replies.getFirst().isArray()) {
       long length = Math.min(maxLength, replies.stream().mapToLong(WholeReply::number).sum());
       out.writeCharSequence(":" + length + "\r\n", StandardCharsets.US_ASCII);

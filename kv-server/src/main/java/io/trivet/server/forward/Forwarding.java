@@ -8,6 +8,7 @@ import io.trivet.server.dispatch.RemoteRoutes;
 import io.trivet.server.execute.Client;
 import io.trivet.server.route.LocalShards;
 import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.time.Clock;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,9 +50,16 @@ public final class Forwarding {
   /// @param loop that owns the client
   /// @param members on this node, as that loop sees them
   public RemoteRoutes of(Client client, EventLoop loop, LocalShards members) {
-    LaneLoop lanes =
-        loops.computeIfAbsent(
-            loop, _ -> new LaneLoop(loop, transport, cluster, patienceMs, clock, allocator));
-    return new Forwarder(client, lanes, commands, members);
+    return new Forwarder(client, lanes(loop), commands, members);
+  }
+
+  /// A connection to the primary of a shard for the node's own use. It opens at the first request.
+  public PrimaryClient connect(ShardFacts shard, EventLoop loop) {
+    return new PrimaryClient(lanes(loop), shard);
+  }
+
+  private LaneLoop lanes(EventLoop loop) {
+    return loops.computeIfAbsent(
+        loop, _ -> new LaneLoop(loop, transport, cluster, patienceMs, clock, allocator));
   }
 }

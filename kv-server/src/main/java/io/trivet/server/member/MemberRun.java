@@ -594,7 +594,6 @@ public final class MemberRun {
   private NodeFacts facts() {
     return new NodeFacts(
         NodeFacts.newRunId(node.runtime().random()),
-        node.clock().wallMs(),
         node.transport().name(),
         Settings.eventLoops(config),
         Supervision.tellsSystemd(config),

@@ -4,17 +4,13 @@ import io.trivet.server.failover.CopyHealth;
 import io.trivet.server.process.Machine;
 import io.trivet.server.process.ProcessUsage;
 import io.trivet.server.view.ServerFacts;
+import java.lang.management.ManagementFactory;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 
 /// What a node knows of itself and its process, asked of the machine where it may change.
 public record NodeFacts(
-    String runId,
-    long startedAtMs,
-    String transport,
-    int eventLoops,
-    boolean isSupervised,
-    CopyHealth copy)
+    String runId, String transport, int eventLoops, boolean isSupervised, CopyHealth copy)
     implements ServerFacts {
   private static final int RUN_ID_BYTES = 20;
   private static final long MACHINE_BYTES = Machine.memoryBytes();
@@ -30,6 +26,12 @@ public record NodeFacts(
   public String version() {
     String release = NodeFacts.class.getPackage().getImplementationVersion();
     return release == null ? "unpackaged" : release;
+  }
+
+  /// A member may be much younger than its process, after a move or a full resync.
+  @Override
+  public long startedAtMs() {
+    return ManagementFactory.getRuntimeMXBean().getStartTime();
   }
 
   @Override

@@ -57,7 +57,11 @@ public final class NodePort {
   private record Running(Listener listener, Services services) {}
 
   /// @param services of the member that owns the port
-  private record Open(NodePortMembers members, Services services, Forwarding forwarding) {
+  private record Open(
+      NodePortMembers members,
+      Services services,
+      Forwarding forwarding,
+      ClusterSnapshots snapshots) {
     void attach(Running member) {
       member.listener().forwardThrough(forwarding);
       member.listener().attachTo(members, member.services().shareWith(services));
@@ -189,7 +193,10 @@ public final class NodePort {
             () -> config.get(ClusterOptions.FORWARD_TIMEOUT_MS),
             node.clock(),
             node.runtime().allocator());
-    Open made = new Open(listener.asNodePort(services.member()), services, forwarding);
+    ClusterSnapshots snapshots = new ClusterSnapshots(node, config, table::facts, forwarding);
+    snapshots.deleteFiles();
+    services.clients().members().clusterSnapshots(snapshots);
+    Open made = new Open(listener.asNodePort(services.member()), services, forwarding, snapshots);
     made.prefer(homeShard);
     early.values().forEach(made::attach);
     early.clear();
@@ -244,6 +251,10 @@ public final class NodePort {
 
   /// Frees what is left, after [#leave].
   public void close() throws IOException {
+    Open present = open;
+    if (present != null) {
+      present.snapshots().close();
+    }
     attendant.close(false);
     owner.close(false);
   }

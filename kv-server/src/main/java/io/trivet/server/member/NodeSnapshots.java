@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -45,11 +46,16 @@ final class NodeSnapshots implements AutoCloseable {
       Storage storage, LongSupplier committedSequence, Clock clock, ThreadFactory threads) {
     this.storage = storage;
     this.committedSequence = committedSequence;
-    long memoryBytes = Math.min(MOST_MEMORY_BYTES, Machine.heapBytes() / PART_OF_HEAP);
-    this.settings = new SnapshotSettings(memoryBytes, clock, threads);
+    this.settings = settings(clock, threads);
     this.thread =
         new ThreadPoolExecutor(
             0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
+  }
+
+  /// The limits for making a snapshot inside a running node.
+  static SnapshotSettings settings(Clock clock, ThreadFactory threads) {
+    long memoryBytes = Math.min(MOST_MEMORY_BYTES, Machine.heapBytes() / PART_OF_HEAP);
+    return new SnapshotSettings(memoryBytes, clock, threads);
   }
 
   /// See [io.trivet.server.view.SaveControl#snapshot].
@@ -116,6 +122,11 @@ final class NodeSnapshots implements AutoCloseable {
   /// Waits until no snapshot reads the storage any more. Their clients are gone by now.
   @Override
   public void close() {
+    stop(thread);
+  }
+
+  /// Ends a thread that makes snapshots, and interrupts it if that takes too long.
+  static void stop(ExecutorService thread) {
     thread.shutdown();
     try {
       if (!thread.awaitTermination(LAST_SECONDS, TimeUnit.SECONDS)) {

@@ -95,6 +95,11 @@ final class NodeStorage implements StorageFacts {
   }
 
   @Override
+  public long nodeLimitBytes() {
+    return storage.evictor().nodeLimitBytes();
+  }
+
+  @Override
   public long keyspaceLimitBytes() {
     return storage.evictor().limitBytes();
   }

@@ -18,7 +18,8 @@ public record CommandTotals(LatencySnapshot durations, long failedCalls, long re
     return calls() == 0 && rejectedCalls == 0;
   }
 
-  CommandTotals plus(CommandTotals other) {
+  /// The calls of both together.
+  public CommandTotals plus(CommandTotals other) {
     return new CommandTotals(
         durations.plus(other.durations),
         failedCalls + other.failedCalls,

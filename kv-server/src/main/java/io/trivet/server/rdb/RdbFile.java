@@ -1,5 +1,6 @@
 package io.trivet.server.rdb;
 
+import io.trivet.server.view.Snapshots;
 import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.SnapshotKey;
@@ -8,8 +9,10 @@ import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /// Writes snapshots as one file that Redis loads.
@@ -34,15 +37,22 @@ public final class RdbFile {
   private static final int SELECT = 254;
   private static final int END = 255;
 
-  private final List<Snapshot> snapshots;
+  private final Snapshots snapshots;
   private final long nowMs;
   private final boolean withFieldTimes;
+
+  /// The keys of a database in all snapshots.
+  private record Size(long keys, long expiring) {
+    Size plus(Size other) {
+      return new Size(keys + other.keys, expiring + other.expiring);
+    }
+  }
 
   /// @param snapshots of a node, or of all shards of a cluster
   /// @param nowMs keys and fields whose time has come by then are left out
   /// @param withFieldTimes false: fields of hashes lose their expiry
-  public RdbFile(List<Snapshot> snapshots, long nowMs, boolean withFieldTimes) {
-    this.snapshots = List.copyOf(snapshots);
+  public RdbFile(Snapshots snapshots, long nowMs, boolean withFieldTimes) {
+    this.snapshots = snapshots;
     this.nowMs = nowMs;
     this.withFieldTimes = withFieldTimes;
   }
@@ -53,30 +63,39 @@ public final class RdbFile {
   /// @throws IOException also if two snapshots have different libraries of one name
   /// @return the oldest release of Redis that loads the file
   public String write(OutputStream target, Runnable onKey) throws IOException {
-    int version = withFieldTimes ? Payload.FIELD_EXPIRY_VERSION : Payload.WRITTEN_VERSION;
-    for (Snapshot snapshot : snapshots) {
-      version = snapshot.extendedStreams(nowMs) > 0 ? Payload.NEWEST_VERSION : version;
-    }
-    write(target, version, snapshots.stream().mapToInt(Snapshot::databases).max().orElse(0), onKey);
-    return release(version);
+    int[] version = {withFieldTimes ? Payload.FIELD_EXPIRY_VERSION : Payload.WRITTEN_VERSION};
+    SortedMap<Integer, Size> sizes = new TreeMap<>();
+    snapshots.forEach(snapshot -> {
+      version[0] = snapshot.extendedStreams(nowMs) > 0 ? Payload.NEWEST_VERSION : version[0];
+      for (int database = 0; database < snapshot.databases(); database++) {
+        StoredKeys stored = snapshot.keys(database);
+        if (stored.all() > 0) {
+          sizes.merge(database, new Size(stored.all(), stored.expiring()), Size::plus);
+        }
+      }
+    });
+    write(target, version[0], sizes, onKey);
+    return release(version[0]);
   }
 
   /// Writes a file with the function libraries and no key, and flushes.
   public void writeLibraries(OutputStream target) throws IOException {
-    write(target, Payload.WRITTEN_VERSION, 0, () -> {});
+    write(target, Payload.WRITTEN_VERSION, Map.of(), () -> {});
   }
 
-  private void write(OutputStream target, int version, int databases, Runnable onKey)
+  private void write(OutputStream target, int version, Map<Integer, Size> sizes, Runnable onKey)
       throws IOException {
+    SortedMap<Bytes, Bytes> libraries = new TreeMap<>();
+    snapshots.forEach(snapshot -> addLibraries(snapshot, libraries));
     RdbWriter out = RdbWriter.into(target);
     try {
       header(version, out);
-      for (Bytes code : Snapshot.libraries(snapshots).values()) {
+      for (Bytes code : libraries.values()) {
         out.octet(LIBRARY);
         out.string(code);
       }
-      for (int database = 0; database < databases; database++) {
-        database(database, out, onKey);
+      for (Map.Entry<Integer, Size> each : sizes.entrySet()) {
+        database(each.getKey(), each.getValue(), out, onKey);
       }
       out.octet(END);
       out.int64(out.drain());
@@ -85,6 +104,18 @@ public final class RdbFile {
       throw e.getCause();
     }
     target.flush();
+  }
+
+  private static void addLibraries(Snapshot snapshot, Map<Bytes, Bytes> all) throws IOException {
+    for (Map.Entry<Bytes, Bytes> each : snapshot.libraries().entrySet()) {
+      Bytes other = all.put(each.getKey(), each.getValue());
+      if (other != null && !other.equals(each.getValue())) {
+        throw new IOException(
+            "the shards have different code for the library '%s': FUNCTION LOAD REPLACE on a"
+                    .formatted(each.getKey())
+                + " node port makes them agree");
+      }
+    }
   }
 
   private static String release(int version) {
@@ -108,33 +139,23 @@ public final class RdbFile {
     out.string(Bytes.utf8(value));
   }
 
-  private void database(int database, RdbWriter out, Runnable onKey) throws IOException {
-    List<Snapshot> holders =
-        snapshots.stream().filter(each -> database < each.databases()).toList();
-    long keys = 0;
-    long expiring = 0;
-    for (Snapshot snapshot : holders) {
-      StoredKeys stored = snapshot.keys(database);
-      keys += stored.all();
-      expiring += stored.expiring();
-    }
-    if (keys == 0) {
-      return;
-    }
+  private void database(int database, Size size, RdbWriter out, Runnable onKey) throws IOException {
     out.octet(SELECT);
     out.length(database);
     out.octet(SIZES);
-    out.length(keys);
-    out.length(expiring);
-    for (Snapshot snapshot : holders) {
-      snapshot.forEach(
-          database,
-          nowMs,
-          key -> {
-            key(key, out);
-            onKey.run();
-          });
-    }
+    out.length(size.keys());
+    out.length(size.expiring());
+    snapshots.forEach(snapshot -> {
+      if (database < snapshot.databases()) {
+        snapshot.forEach(
+            database,
+            nowMs,
+            key -> {
+              key(key, out);
+              onKey.run();
+            });
+      }
+    });
   }
 
   private void key(SnapshotKey key, RdbWriter out) throws IOException {

@@ -607,9 +607,6 @@ public enum ErrorText {
       "ERR no Redis replica can follow this server: redis-cli --rdb and kv export take a copy"),
   REPLCONF_OPTION("ERR Unrecognized REPLCONF option: %s"),
   REPLCONF_FILTER("ERR Unsupported rdb-filter-only option: %s"),
-  SYNC_OF_CLUSTER(
-      "ERR this is a node port: use kv export for a consistent copy of all shards, or a"
-          + " shard port for one shard"),
   SYNC_WITH_MESSAGES("ERR SYNC is not possible for a client that subscribes, tracks or monitors"),
   SYNC_WITHOUT_DATA(
       "NOMASTERLINK Can't SYNC: this member is neither primary nor a standby that follows one"),

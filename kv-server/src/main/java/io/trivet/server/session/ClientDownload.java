@@ -67,6 +67,9 @@ final class ClientDownload extends OutputStream implements Download {
   private void put(byte[] piece, CompletableFuture<Boolean> taken) {
     if (session.isGone()) {
       taken.complete(false);
+    } else if (!link.isParked()) { // a member that stops has answered, in the middle of the file
+      link.abort();
+      taken.complete(false);
     } else if (session.outbox().heldBytes() + link.unsentBytes() < WINDOW_BYTES) {
       session.buffers().put(piece[0], piece, 0);
       taken.complete(true);

@@ -6,6 +6,7 @@ import io.trivet.server.config.MemoryOptions;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.tracking.TrackingTable;
+import io.trivet.server.view.ClientCounts;
 import io.trivet.server.view.ClientDirectory;
 import io.trivet.server.view.ClientFacts;
 import io.trivet.server.view.ClientKind;
@@ -238,7 +239,18 @@ public final class ClientRegistry implements ClientDirectory {
 
   @Override
   public ClientLoad load() {
-    return totals.loadWith(partnerTotals());
+    return ClientTotals.load(List.of(totals, partnerTotals()));
+  }
+
+  @Override
+  public ClientCounts countsOfNode() {
+    List<ClientRegistry> all = Stream.concat(Stream.of(this), members.values().stream()).toList();
+    return new ClientCounts(
+        all.stream().mapToInt(each -> each.count.get()).sum(),
+        all.stream().mapToInt(each -> each.nodeCount.get()).sum(),
+        all.stream().mapToInt(each -> each.totals.waitingClients()).sum(),
+        all.stream().mapToLong(each -> each.totals.bufferBytes()).sum(),
+        ClientTotals.load(all.stream().map(each -> each.totals).toList()));
   }
 
   private ClientTotals partnerTotals() {

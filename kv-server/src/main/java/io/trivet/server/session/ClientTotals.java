@@ -8,8 +8,10 @@ import io.trivet.server.view.ClientFacts;
 import io.trivet.server.view.ClientKind;
 import io.trivet.server.view.ClientLoad;
 import io.trivet.storage.value.Bytes;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,6 +36,7 @@ final class ClientTotals {
   private final RecentPeak inputPeak = new RecentPeak();
   private final RecentPeak outputPeak = new RecentPeak();
   private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicInteger waitingClients = new AtomicInteger();
   private final AtomicInteger subscribers = new AtomicInteger();
   private final AtomicInteger watchers = new AtomicInteger();
   private final AtomicLong watchedKeys = new AtomicLong();
@@ -59,6 +62,11 @@ final class ClientTotals {
     return waiting.get();
   }
 
+  /// The same without the connections of other nodes.
+  int waitingClients() {
+    return waitingClients.get();
+  }
+
   /// Notes the buffers of a client for the recent peaks.
   void notePeaks(ClientFacts.Memory memory) {
     inputPeak.note(memory.inputBufferBytes());
@@ -71,28 +79,35 @@ final class ClientTotals {
     outputPeak.sample();
   }
 
-  /// The load of these clients and of `other` together.
-  ClientLoad loadWith(ClientTotals other) {
+  /// The load of the clients of several registries together.
+  static ClientLoad load(List<ClientTotals> all) {
     return new ClientLoad(
-        Math.max(inputPeak.largest(), other.inputPeak.largest()),
-        Math.max(outputPeak.largest(), other.outputPeak.largest()),
-        subscribers.get() + other.subscribers.get(),
-        watchers.get() + other.watchers.get(),
-        watchedKeys.get() + other.watchedKeys.get(),
-        timedWaits.get() + other.timedWaits.get(),
-        distinct(awaitedKeys, other.awaitedKeys),
-        distinct(consumedKeys, other.consumedKeys));
+        all.stream().mapToLong(each -> each.inputPeak.largest()).max().orElse(0),
+        all.stream().mapToLong(each -> each.outputPeak.largest()).max().orElse(0),
+        all.stream().mapToLong(each -> each.subscribers.get()).sum(),
+        all.stream().mapToLong(each -> each.watchers.get()).sum(),
+        all.stream().mapToLong(each -> each.watchedKeys.get()).sum(),
+        all.stream().mapToLong(each -> each.timedWaits.get()).sum(),
+        distinct(all.stream().map(each -> each.awaitedKeys.keySet()).toList()),
+        distinct(all.stream().map(each -> each.consumedKeys.keySet()).toList()));
   }
 
-  /// Visits the smaller map, which is empty unless clients block on both ports of a cluster node.
-  private static long distinct(Map<Key, Integer> one, Map<Key, Integer> other) {
-    boolean isFirstSmaller = one.size() < other.size();
-    Map<Key, Integer> small = isFirstSmaller ? one : other;
-    Map<Key, Integer> large = isFirstSmaller ? other : one;
-    return large.size()
-        + (small.isEmpty()
-            ? 0
-            : small.keySet().stream().filter(key -> !large.containsKey(key)).count());
+  /// Only the first set can overlap with others, because two shards have no key in common. The
+  /// smaller set of each pair is visited, which is empty unless clients block on both kinds of
+  /// ports.
+  private static long distinct(List<Set<Key>> sets) {
+    Set<Key> first = sets.getFirst();
+    long count = first.size();
+    for (Set<Key> other : sets.subList(1, sets.size())) {
+      count +=
+          other.size()
+              - (first.size() < other.size() ? common(first, other) : common(other, first));
+    }
+    return count;
+  }
+
+  private static long common(Set<Key> small, Set<Key> large) {
+    return small.isEmpty() ? 0 : small.stream().filter(large::contains).count();
   }
 
   private void change(State before, State after) {
@@ -168,6 +183,9 @@ final class ClientTotals {
                   session.transaction().watchedCount(),
                   session.blockedCall());
       change(counted, now);
+      if (!session.isOtherNode()) {
+        waitingClients.addAndGet(difference(counted.isWaiting, now.isWaiting));
+      }
       counted = now;
     }
   }

@@ -38,6 +38,10 @@ public interface ClientDirectory {
   /// What they hold and wait for.
   ClientLoad load();
 
+  /// For a node port: the clients of all ports of the node. A blocked client counts only on the
+  /// node that it is connected to, although a forwarding connection waits for it elsewhere.
+  ClientCounts countsOfNode();
+
   /// The members that these clients use, if they are the clients of a node port.
   NodeMembers members();
 

@@ -14,6 +14,7 @@ public final class ClientTraits {
   private volatile boolean isKeptFromEviction;
   private volatile boolean leavesAccessClock;
   private volatile boolean followsRedirects;
+  private volatile boolean wantsTopology;
   private final Set<SyncWish> syncWishes = EnumSet.noneOf(SyncWish.class);
   private ReplyMode replyMode = ReplyMode.ON;
 
@@ -81,6 +82,15 @@ public final class ClientTraits {
 
   public void followRedirects() {
     followsRedirects = true;
+  }
+
+  /// Whether the client has sent CLIENT CAPA topology, which overrides `cluster-discovery no`.
+  public boolean wantsTopology() {
+    return wantsTopology;
+  }
+
+  public void requestTopology() {
+    wantsTopology = true;
   }
 
   /// Whether the client wants replies. Only for its loop.

@@ -74,11 +74,6 @@ public interface ServerAccess {
   /// The commit protocols of the primaries on this node. Without a cluster, there is only shard 0.
   RunningShards runningShards();
 
-  /// What Redis calls the mode of this server.
-  default String redisMode() {
-    return cluster() == null ? group().role().redisMode() : "cluster";
-  }
-
   /// Switches for tests.
   DebugControl debugging();
 }

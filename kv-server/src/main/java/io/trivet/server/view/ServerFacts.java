@@ -11,7 +11,7 @@ public interface ServerFacts {
   /// 40 hexadecimal digits, new at each start.
   String runId();
 
-  /// When the process began to serve, on the wall clock.
+  /// When the process started, on the wall clock.
   long startedAtMs();
 
   /// How sockets are driven: epoll, io_uring or nio.

@@ -75,11 +75,21 @@ public interface SessionAccess extends Recipient {
 
   /// Runs an action, which must not wait, for each member that a command for all nodes concerns.
   default void forEachMember(Consumer<ServerAccess> action) {
-    if (spansNode()) {
-      server().clients().members().forEach(action);
-    } else {
-      action.accept(server());
-    }
+    members().forEach(action);
+  }
+
+  /// The members that INFO and the commands for all nodes concern.
+  default NodeMembers members() {
+    return spansNode() ? server().clients().members() : NodeMembers.only(server());
+  }
+
+  /// The clients of those members.
+  default ClientCounts clientCounts() {
+    ClientDirectory own = server().clients();
+    return spansNode()
+        ? own.countsOfNode()
+        : new ClientCounts(
+            own.count(), own.nodeCount(), own.blockedCount(), own.bufferBytes(), own.load());
   }
 
   /// Whether the client came to a node of a cluster that waits for its map or for its members. It
@@ -98,6 +108,21 @@ public interface SessionAccess extends Recipient {
   /// member is just now.
   default GroupFacts.Role role() {
     return isOnOwnPort() ? GroupFacts.Role.PRIMARY : server().group().role();
+  }
+
+  /// Whether `cluster-discovery no` applies to this client (ADR 0154).
+  default boolean hidesTopology() {
+    return !server().config().get(ClusterOptions.CLUSTER_DISCOVERY)
+        && (!isOnShardPort() || isEarly())
+        && !traits().wantsTopology();
+  }
+
+  /// The server's mode, as INFO and HELLO show it to this client.
+  default String redisMode() {
+    if (server().cluster() == null) {
+      return server().group().role().redisMode();
+    }
+    return hidesTopology() ? "standalone" : "cluster";
   }
 
   /// 2 or 3.

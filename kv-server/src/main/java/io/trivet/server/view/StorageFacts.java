@@ -47,6 +47,11 @@ public interface StorageFacts {
   /// The most that it may be now: maxmemory, or what the machine has room for, if that is less.
   long keyspaceLimitBytes();
 
+  /// The same limit for all copies on the node together.
+  default long nodeLimitBytes() {
+    return keyspaceLimitBytes();
+  }
+
   /// What [#keyspaceLimitBytes] would be without maxmemory.
   default long machineLimitBytes() {
     return keyspaceLimitBytes();

@@ -56,6 +56,29 @@ final class AllNodesTest {
         .contains("db0:keys=1,", "missing_slots:" + members.shard(2).range().first() + "-16383");
   }
 
+  @Test
+  void countersOutliveTheirMemberUntilTheyAreReset() throws IOException {
+    members.raisePeerVersion();
+    client.ask("GET", members.key(1, 1));
+    members.stop(1, 1);
+    members.port().node().access().clients().members().remove(members.member(1, 1).node().access());
+
+    assertThat(client.ask("INFO", "stats", "commandstats"))
+        .contains("keyspace_misses:1\r", "cmdstat_get:calls=1,");
+    client.ask("CONFIG", "RESETSTAT");
+    assertThat(client.ask("INFO", "stats", "commandstats"))
+        .contains("keyspace_misses:0\r")
+        .doesNotContain("cmdstat_get");
+  }
+
+  @Test
+  void slowLogSkipsNodesThatHang() throws IOException {
+    members.raisePeerVersion();
+    members.member(2, 1).node().access().pauses().pause(PauseControl.Scope.ALL, 60_000);
+
+    assertThat(client.ask("SLOWLOG", "LEN")).containsOnlyDigits();
+  }
+
   private boolean isPaused(int node, int shard) {
     return members.member(node, shard).node().access().pauses().holdsWrites();
   }

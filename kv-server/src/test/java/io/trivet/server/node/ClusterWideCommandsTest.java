@@ -6,6 +6,7 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +16,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -59,9 +62,10 @@ final class ClusterWideCommandsTest {
   void reset() throws IOException {
     for (int node : NODES) {
       RunningServer.await(() -> running.get(node).page("/ready").startsWith("200"));
-      RunningServer.await(() -> ask(node, "SLOWLOG", "RESET").equals("OK"));
+      RunningServer.await(() -> ask(node, "CONFIG", "RESETSTAT").equals("OK"));
     }
     client = connect(1);
+    client.ask("SLOWLOG", "RESET");
     RunningServer.await(() -> client.ask("FLUSHALL").equals("OK"));
     RunningServer.await(() -> client.ask("PUBSUB", "CHANNELS").equals("[]"));
   }
@@ -262,6 +266,86 @@ final class ClusterWideCommandsTest {
   }
 
   @Test
+  void sumsOverNodePortsCountEachCommandAndClientOnce() throws IOException {
+    RedisTalk subscriber = connect(2);
+    subscriber.ask("SUBSCRIBE", "news");
+    client.askAll(
+        List.of("SET a 1", "MGET a b c", "LLEN a", "INCR a", "MSETNX a 1 b 1", "PUBLISH news x"));
+    subscriber.next();
+    for (int shard : NODES) {
+      open(port(1) + shard).ask("ECHO", "x");
+    }
+    connect(1).send("BLPOP c 0\r\n".getBytes(StandardCharsets.US_ASCII));
+    RunningServer.await(() -> sum("total_blocking_keys:") == 1);
+
+    assertThat(sum("blocked_clients:")).isOne();
+    assertThat(sum("cmdstat_echo:calls=")).isEqualTo(3);
+    assertThat(sum("cmdstat_publish:calls=")).isOne();
+    assertThat(sum("errorstat_WRONGTYPE:count=")).isOne();
+    assertThat(sum("keyspace_hits:")).isEqualTo(2);
+    assertThat(sum("keyspace_misses:")).isEqualTo(2);
+    RunningServer.await(() -> client.ask("INFO", "clients").contains("connected_clients:5\r"));
+  }
+
+  private long sum(String field) {
+    return NODES.stream()
+        .flatMap(
+            node -> Pattern.compile(field + "(\\d+)").matcher(ask(node, "INFO", "all")).results())
+        .mapToLong(match -> Long.parseLong(match.group(1)))
+        .sum();
+  }
+
+  @Test
+  void withoutDiscoveryNodePortsPresentAStandaloneServer() throws IOException {
+    client.ask("CONFIG", "SET", "cluster-discovery", "no");
+    try {
+      RedisTalk other = connect(2);
+      assertThat(other.ask("INFO"))
+          .contains("redis_mode:standalone", "cluster_enabled:0", "role:master")
+          .doesNotContain("cluster_enabled:1");
+      assertThat(other.ask("HELLO")).contains("mode, standalone");
+      assertThat(other.ask("ROLE")).startsWith("[master");
+      for (String subcommand : List.of("INFO", "SLOTS", "SHARDS", "NODES", "MYID")) {
+        assertThat(other.ask("CLUSTER", subcommand)).contains("cluster support disabled");
+      }
+      assertThat(shardPort(2).ask("CLUSTER", "INFO")).contains("cluster_state:");
+      other.ask("CLIENT", "CAPA", "topology");
+      assertThat(other.ask("CLUSTER", "INFO")).contains("cluster_state:");
+    } finally {
+      client.ask("CONFIG", "SET", "cluster-discovery", "yes");
+    }
+  }
+
+  @Test
+  void rdbFileHasAllOrNothingOfATransactionAcrossShards() throws Exception {
+    client.ask("MSET", "a", "<0>", "b", "<0>", "c", "<0>");
+    RedisTalk reader = connect(2);
+    reader.ask("REPLCONF", "rdb-only", "1");
+    reader.send("SYNC\r\n".getBytes(StandardCharsets.US_ASCII));
+    FutureTask<String> file = new FutureTask<>(() -> reader.rest(30_000));
+    Thread.ofPlatform().start(file);
+    for (int i = 1; !file.isDone(); i++) {
+      String value = "<" + i + ">";
+      assertThat(client.ask("MSET", "a", value, "b", value, "c", value)).isEqualTo("OK");
+    }
+
+    List<String> values =
+        Pattern.compile("<\\d+>")
+            .matcher(file.get())
+            .results()
+            .map(match -> match.group())
+            .toList();
+    assertThat(values).as(file.get()).hasSize(3).containsOnly(values.getFirst());
+    assertThat(Path.of(values("dir").get(1), "rdb-export")).doesNotExist();
+  }
+
+  @Test
+  void uptimeIsThatOfTheProcess() throws IOException {
+    long processSeconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1_000;
+    assertThat(sum("uptime_in_seconds:")).isGreaterThanOrEqualTo(3 * (processSeconds - 1));
+  }
+
+  @Test
   void resetstatReachesAllMembers() throws IOException {
     RedisTalk shard = shardPort(3);
     shard.ask("ECHO", "x");
@@ -292,7 +376,10 @@ final class ClusterWideCommandsTest {
     assertThat(monitor.next()).contains("[0 n3]", "unreachable");
     RunningServer.await(() -> client.ask("PUBLISH", "news", "x").equals("1"));
     RunningServer.await(() -> client.ask("INFO", "keyspace").contains("db0:keys=3,"));
-    assertThat(client.ask("SLOWLOG", "LEN")).contains("NODEDOWN", "node n3");
+    assertThat(client.ask("SLOWLOG", "RESET")).isEqualTo("OK");
+    assertThat(client.ask("SLOWLOG", "LEN")).containsOnlyDigits();
+    assertThat(client.ask("SLOWLOG", "GET")).startsWith("[");
+    assertThat(client.ask("CONFIG", "RESETSTAT")).contains("NODEDOWN", "node n3");
     assertThat(client.ask("CONFIG", "SET", "maxmemory-policy", "volatile-lru")).isEqualTo("OK");
 
     start(3);

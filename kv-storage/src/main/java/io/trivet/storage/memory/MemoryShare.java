@@ -62,16 +62,20 @@ public final class MemoryShare implements AutoCloseable {
     return Math.max(Math.max(own, equal), borrows ? all - ofOthers : 0);
   }
 
+  /// The limit of all copies together.
+  public long nodeLimitBytes(long maxBytes) {
+    return budget.limitBytes(maxBytes, budget.sum(share -> share.collectionBytes));
+  }
+
   /// Whether all copies together use less than three quarters of the node's limit.
   public boolean hasSpareOnNode(long maxBytes) {
-    long all = budget.limitBytes(maxBytes, budget.sum(share -> share.collectionBytes));
+    long all = nodeLimitBytes(maxBytes);
     return budget.sum(share -> share.usedBytes) < all / 4 * 3;
   }
 
   /// An equal part of the node's limit. Enlargements of other shares take at most half of it.
   public long equalBytes(long maxBytes) {
-    return budget.limitBytes(maxBytes, budget.sum(share -> share.collectionBytes))
-        / budget.shares();
+    return nodeLimitBytes(maxBytes) / budget.shares();
   }
 
   /// Raises the limit for a request, so that its largest size does not depend on the number of

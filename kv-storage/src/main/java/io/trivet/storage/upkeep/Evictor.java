@@ -175,6 +175,11 @@ public final class Evictor implements ReadRoom {
     return memory.limitBytes(maxBytes, collectionBytes());
   }
 
+  /// What the keys and values of all copies on the node may take.
+  public long nodeLimitBytes() {
+    return memory.nodeLimitBytes(maxBytes);
+  }
+
   /// Whether a quarter of this copy's memory and of the node's is free, so that a load evicts
   /// nothing.
   public boolean hasSpareMemory() {

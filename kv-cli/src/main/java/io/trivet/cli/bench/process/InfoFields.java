@@ -25,7 +25,8 @@ public record InfoFields(Map<String, String> fields) {
     return reply instanceof RespValue.Failure ? new InfoFields(Map.of()) : parse(reply.text());
   }
 
-  /// Reads lines of `name:value`; others are passed over.
+  /// Reads lines of `name:value`; others are passed over. `cluster_enabled` gets its real value
+  /// even with `cluster-discovery no`.
   public static InfoFields parse(String text) {
     Map<String, String> fields = new LinkedHashMap<>();
     text.lines()
@@ -35,6 +36,9 @@ public record InfoFields(Map<String, String> fields) {
             fields.put(line.substring(0, colon), line.substring(colon + 1).strip());
           }
         });
+    if (fields.containsKey("trivet_cluster_hidden")) {
+      fields.put("cluster_enabled", "1");
+    }
     return new InfoFields(fields);
   }
 

@@ -79,6 +79,8 @@ final class ClientTreatment {
     while (words.left() > 0) {
       if (words.take("REDIRECT")) {
         session.traits().followRedirects();
+      } else if (words.take("TOPOLOGY")) {
+        session.traits().requestTopology();
       } else {
         var _ = words.take();
       }

@@ -133,7 +133,7 @@ final class Hello {
     add(facts, "version", Reply.bulk(CompatibleVersions.REDIS));
     add(facts, "proto", Reply.integer(session.protocol()));
     add(facts, "id", Reply.integer(session.id()));
-    add(facts, "mode", Reply.bulk(session.server().redisMode()));
+    add(facts, "mode", Reply.bulk(session.redisMode()));
     if (role != GroupFacts.Role.VOTER) { // a Sentinel has no role
       add(facts, "role", Reply.bulk(role == GroupFacts.Role.PRIMARY ? "master" : "replica"));
     }

@@ -148,11 +148,11 @@ final class Cluster {
               subcommand("MYSHARDID", "7.2.0")
                   .hints(NONDETERMINISTIC)
                   .summary("Tells the identity of this member's shard.")
-                  .handler(ClusterTopology::myShardId),
+                  .handler(discovery(ClusterTopology::myShardId)),
               subcommand("NODES", "3.0.0")
                   .hints(NONDETERMINISTIC)
                   .summary("Lists the members of all shards, a line each.")
-                  .handler(ClusterTopology::nodes),
+                  .handler(discovery(ClusterTopology::nodes)),
               request("PLAN", "Shows the moves of a request to APPLY, and changes nothing.")
                   .arguments(ClusterRequests.REQUEST, ClusterRequests.ARGUMENTS)
                   .workingHandler(ClusterRequests::plan, Cluster::notInMulti),
@@ -189,7 +189,7 @@ final class Cluster {
                   .hints(NONDETERMINISTIC)
                   .summary("Lists the shards, with their slots and members.")
                   .flags(CommandFlag.LOADING)
-                  .handler(ClusterTopology::shards),
+                  .handler(discovery(ClusterTopology::shards)),
               replicas("SLAVES", "3.0.0"),
               SlotStats.SPEC,
               subcommand("SLOTS", "3.0.0")
@@ -236,10 +236,20 @@ final class Cluster {
 
   /// Answers that a group without a cluster has, too.
   private static SessionHandler inGroupToo(SessionHandler inCluster, ServerHandler inGroup) {
-    return (call, session) ->
+    return discovery((call, session) ->
         session.server().cluster() == null
             ? inGroup.execute(call, session.server())
-            : inCluster.execute(call, session);
+            : inCluster.execute(call, session));
+  }
+
+  /// A subcommand by which clients detect a cluster, and which `cluster-discovery no` refuses.
+  private static SessionHandler discovery(SessionHandler handler) {
+    return (call, session) -> {
+      if (session.hidesTopology()) {
+        throw new CommandError(ErrorText.CLUSTER_DISABLED);
+      }
+      return handler.execute(call, session);
+    };
   }
 
   private static CommandSpec changing(String name, String since, String... arguments) {
@@ -268,8 +278,7 @@ final class Cluster {
         .hints(NONDETERMINISTIC)
         .flags(CommandFlag.ADMIN)
         .arguments(NODE_ID)
-        .handler(
-            (Call call, SessionAccess session) -> ClusterTopology.replicas(call, session, NODE_ID));
+        .handler(discovery((call, session) -> ClusterTopology.replicas(call, session, NODE_ID)));
   }
 
   /// Begins a declaration; `...` stands for further words.

@@ -60,7 +60,7 @@ final class CommandLogGet {
           .summary("Clears a command log.")
           .complexity("O(N) where N is the number of entries")
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
-          .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.SAME))
+          .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.COMMAND_LOG))
           .arguments(TYPE)
           .handler(CommandLogGet::reset);
 

@@ -243,7 +243,7 @@ final class ConfigGet {
   }
 
   private static Reply resetStatistics(Call call, SessionAccess session) {
-    session.forEachMember(member -> member.statistics().reset().run());
+    session.members().resetStatistics();
     return Reply.OK;
   }
 

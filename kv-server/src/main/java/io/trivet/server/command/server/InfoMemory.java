@@ -7,6 +7,8 @@ import io.trivet.server.script.Scripts;
 import io.trivet.server.view.BackupControl;
 import io.trivet.server.view.Checkpoints;
 import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.InfoCounter;
+import io.trivet.server.view.NodeMembers;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
 import io.trivet.server.view.StorageFacts;
@@ -19,18 +21,20 @@ final class InfoMemory {
 
   private InfoMemory() {}
 
-  static void memory(InfoText text, ServerAccess server) {
-    StorageFacts storage = server.storage();
-    long used = storage.keyspaceBytes();
-    long peak = Math.max(used, storage.peakKeyspaceBytes());
+  static void memory(InfoText text, SessionAccess session) {
+    ServerAccess server = session.server();
+    NodeMembers members = session.members();
+    long used = members.sum(member -> member.storage().keyspaceBytes());
+    long peak = Math.max(used, members.sum(member -> member.storage().peakKeyspaceBytes()));
+    long unwritten = members.sum(member -> unwritten(member.storage()));
     long resident = server.facts().residentBytes();
     text.section("Memory");
     text.bytes("used_memory", used);
     text.bytes("used_memory_rss", resident);
     text.bytes("used_memory_peak", peak);
     text.field("used_memory_peak_perc", percent(used, peak));
-    long clients = server.clients().bufferBytes();
-    text.field("used_memory_overhead", clients + unwritten(storage));
+    long clients = session.clientCounts().bufferBytes();
+    text.field("used_memory_overhead", clients + unwritten);
     text.zeros("used_memory_startup");
     text.field("used_memory_dataset", used);
     text.field("used_memory_dataset_perc", percent(used, used));
@@ -40,9 +44,13 @@ final class InfoMemory {
     text.zeros("allocator_muzzy");
     text.bytes("total_system_memory", server.facts().machineBytes());
     scripts(text, server.scripts());
-    text.bytes("maxmemory", storage.keyspaceLimitBytes());
+    text.bytes(
+        "maxmemory",
+        session.spansNode()
+            ? members.max(member -> member.storage().nodeLimitBytes())
+            : server.storage().keyspaceLimitBytes());
     text.field("maxmemory_policy", shown(server, "maxmemory-policy"));
-    text.flag("trivet_memory_full", storage.isMemoryFull());
+    text.flag("trivet_memory_full", members.any(member -> member.storage().isMemoryFull()));
     double ratio = used == 0 ? 0 : (double) resident / used;
     text.field("allocator_frag_ratio", ratio, 2);
     text.field("allocator_frag_bytes", resident - used);
@@ -57,7 +65,7 @@ final class InfoMemory {
     text.zeros("mem_total_replication_buffers", "mem_clients_slaves");
     text.field("mem_clients_normal", clients);
     text.zeros("mem_cluster_links");
-    text.field("mem_aof_buffer", unwritten(storage));
+    text.field("mem_aof_buffer", unwritten);
     text.field("mem_allocator", "libc");
     text.zeros("active_defrag_running", "lazyfree_pending_objects", "lazyfreed_objects");
   }
@@ -81,6 +89,7 @@ final class InfoMemory {
   static void persistence(InfoText text, SessionAccess session) {
     ServerAccess server = session.server();
     StorageFacts storage = server.storage();
+    NodeMembers members = session.members();
     Checkpoints saves = session.checkpoints();
     long savingMs = saves.savingMs();
     long currentSeconds = savingMs < 0 ? -1 : TimeUnit.MILLISECONDS.toSeconds(savingMs);
@@ -102,7 +111,8 @@ final class InfoMemory {
     text.field("rdb_current_bgsave_time_sec", currentSeconds);
     text.field("rdb_saves", saves.completed());
     text.zeros("rdb_last_cow_size", "rdb_last_load_keys_expired");
-    text.field("rdb_last_load_keys_loaded", storage.recoveredKeys());
+    text.field(
+        "rdb_last_load_keys_loaded", members.sum(member -> member.storage().recoveredKeys()));
     text.flag("aof_enabled", !DurabilityOptions.isVolatile(server.config()));
     text.flag("aof_rewrite_in_progress", savingMs >= 0);
     text.zeros("aof_rewrite_scheduled");
@@ -111,11 +121,15 @@ final class InfoMemory {
     text.field("aof_last_bgrewrite_status", status(saves.failuresInARow() == 0));
     text.field("aof_rewrites", saves.completed());
     text.field("aof_rewrites_consecutive_failures", saves.failuresInARow());
-    text.field("aof_last_write_status", status(storage.isLogWorking()));
+    text.field(
+        "aof_last_write_status", status(!members.any(member -> !member.storage().isLogWorking())));
     text.zeros("aof_last_cow_size", "module_fork_in_progress", "module_fork_last_cow_size");
-    text.field("aof_current_size", storage.appendedSequence() - storage.redoSequence());
+    text.field(
+        "aof_current_size",
+        members.sum(
+            member -> member.storage().appendedSequence() - member.storage().redoSequence()));
     text.zeros("aof_base_size", "aof_pending_rewrite");
-    text.field("aof_buffer_length", unwritten(storage));
+    text.field("aof_buffer_length", members.sum(member -> unwritten(member.storage())));
     text.flag("aof_pending_bio_fsync", storage.durableSequence() < storage.writtenSequence());
     text.zeros("aof_delayed_fsync");
     text.field("trivet_log_appended_sequence", storage.appendedSequence());
@@ -123,9 +137,10 @@ final class InfoMemory {
     text.field("trivet_log_durable_sequence", storage.durableSequence());
     text.field("trivet_log_committed_sequence", storage.committedSequence());
     text.field("trivet_checkpoint_redo_sequence", storage.redoSequence());
-    text.field("trivet_checkpoint_dirty_entries", storage.dirtyEntries());
-    text.field("trivet_cold_reads", storage.coldReads());
-    text.field("trivet_cold_page_reads", storage.coldPageReads());
+    text.field(
+        "trivet_checkpoint_dirty_entries", members.sum(member -> member.storage().dirtyEntries()));
+    text.field("trivet_cold_reads", members.total(InfoCounter.COLD_READS));
+    text.field("trivet_cold_page_reads", members.total(InfoCounter.COLD_PAGE_READS));
     text.field("trivet_disk_free_bytes", storage.diskFreeBytes());
     text.field("trivet_disk_size_bytes", storage.diskSizeBytes());
     corruption(text, session);

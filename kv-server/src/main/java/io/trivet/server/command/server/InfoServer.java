@@ -15,6 +15,7 @@ import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.PeerProtection;
 import io.trivet.server.config.RedisEquivalents;
 import io.trivet.server.config.TlsOptions;
+import io.trivet.server.view.ClientCounts;
 import io.trivet.server.view.ClientLoad;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
@@ -56,7 +57,7 @@ final class InfoServer {
     text.field("redis_git_sha1", "00000000");
     text.zeros("redis_git_dirty");
     text.field("redis_build_id", "0000000000000000");
-    text.field("redis_mode", server.redisMode());
+    text.field("redis_mode", session.redisMode());
     text.field("os", OS);
     text.field("arch_bits", 64);
     text.field("monotonic_clock", "System.nanoTime");
@@ -104,15 +105,17 @@ final class InfoServer {
     return bind.toString();
   }
 
-  static void clients(InfoText text, ServerAccess server) {
+  static void clients(InfoText text, SessionAccess session) {
+    ServerAccess server = session.server();
+    ClientCounts clients = session.clientCounts();
     text.section("Clients");
-    text.field("connected_clients", server.clients().count());
-    text.field("cluster_connections", server.clients().nodeCount());
+    text.field("connected_clients", clients.connected());
+    text.field("cluster_connections", clients.ofNodes());
     text.field("maxclients", server.config().get(NetworkOptions.MAX_CLIENTS));
-    ClientLoad load = server.clients().load();
+    ClientLoad load = clients.load();
     text.field("client_recent_max_input_buffer", load.recentInputBytes());
     text.field("client_recent_max_output_buffer", load.recentOutputBytes());
-    text.field("blocked_clients", server.clients().blockedCount());
+    text.field("blocked_clients", clients.blocked());
     text.field("tracking_clients", server.clients().tracking().clientCount());
     text.field("pubsub_clients", load.subscribers());
     text.field("watching_clients", load.watchers());
@@ -141,7 +144,10 @@ final class InfoServer {
   static void cluster(InfoText text, SessionAccess session) {
     ServerAccess server = session.server();
     text.section("Cluster");
-    text.field("cluster_enabled", server.cluster() == null ? 0 : 1);
+    text.flag("cluster_enabled", server.cluster() != null && !session.hidesTopology());
+    if (server.cluster() != null && session.hidesTopology()) {
+      text.flag("trivet_cluster_hidden", true);
+    }
     if (server.cluster() != null && server.config().get(TlsOptions.TLS_PORT) != 0) {
       text.field("cluster_tls_port_distance", ClusterOptions.tlsDistance(server.config()));
     }

@@ -6,15 +6,16 @@ import io.trivet.server.config.ObservabilityOptions;
 import io.trivet.server.metrics.CommandTotals;
 import io.trivet.server.metrics.LatencySnapshot;
 import io.trivet.server.pubsub.ChannelKind;
-import io.trivet.server.replication.JoinCounts;
-import io.trivet.server.view.LoopFacts;
+import io.trivet.server.view.InfoCounter;
+import io.trivet.server.view.NodeMembers;
 import io.trivet.server.view.ServerAccess;
-import io.trivet.server.view.StorageFacts;
+import io.trivet.server.view.SessionAccess;
 import io.trivet.server.view.TrafficFacts;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
 
 /// The sections of INFO that count: traffic, commands, their times, errors.
 final class InfoStats {
@@ -23,38 +24,41 @@ final class InfoStats {
 
   private InfoStats() {}
 
-  static void traffic(InfoText text, ServerAccess server) {
-    TrafficFacts traffic = server.traffic();
-    StorageFacts storage = server.storage();
+  static void traffic(InfoText text, SessionAccess session) {
+    ServerAccess server = session.server();
+    NodeMembers members = session.members();
     text.section("Stats");
-    text.field("total_connections_received", traffic.connectionsAccepted());
-    text.field("total_commands_processed", traffic.commandsExecuted());
-    text.field("instantaneous_ops_per_sec", traffic.commandsPerSecond());
-    text.field("total_net_input_bytes", traffic.receivedBytes());
-    text.field("total_net_output_bytes", traffic.sentBytes());
+    text.field("total_connections_received", members.total(InfoCounter.CONNECTIONS_ACCEPTED));
+    text.field("total_commands_processed", members.total(InfoCounter.COMMANDS));
+    text.field(
+        "instantaneous_ops_per_sec", members.sum(member -> member.traffic().commandsPerSecond()));
+    text.field("total_net_input_bytes", members.total(InfoCounter.RECEIVED_BYTES));
+    text.field("total_net_output_bytes", members.total(InfoCounter.SENT_BYTES));
     text.zeros("total_net_repl_input_bytes", "total_net_repl_output_bytes");
     text.field(
-        "instantaneous_input_kbps", traffic.receivedBytesPerSecond() / BYTES_PER_KILOBYTE, 2);
-    text.field("instantaneous_output_kbps", traffic.sentBytesPerSecond() / BYTES_PER_KILOBYTE, 2);
+        "instantaneous_input_kbps", kilobytes(members, TrafficFacts::receivedBytesPerSecond), 2);
+    text.field(
+        "instantaneous_output_kbps", kilobytes(members, TrafficFacts::sentBytesPerSecond), 2);
     text.field("instantaneous_input_repl_kbps", 0, 2);
     text.field("instantaneous_output_repl_kbps", 0, 2);
-    text.field("rejected_connections", traffic.connectionsRefused());
-    JoinCounts joins = server.group().joins();
-    text.field("sync_full", joins.images());
-    text.field("sync_partial_ok", joins.resumptions());
+    text.field("rejected_connections", members.total(InfoCounter.CONNECTIONS_REFUSED));
+    text.field("sync_full", members.total(InfoCounter.FULL_RESYNCS));
+    text.field("sync_partial_ok", members.total(InfoCounter.PARTIAL_RESYNCS));
     text.zeros("sync_partial_err");
-    text.field("expired_subkeys", storage.expiredFields());
-    text.field("expired_keys", storage.expiredKeys());
+    text.field("expired_subkeys", members.total(InfoCounter.EXPIRED_FIELDS));
+    text.field("expired_keys", members.total(InfoCounter.EXPIRED_KEYS));
     text.field("expired_stale_perc", 0, 2);
     text.zeros("expired_time_cap_reached_count", "expire_cycle_cpu_milliseconds");
-    text.field("evicted_keys", storage.evictedKeys());
-    text.field("evicted_clients", traffic.evictedClients());
-    text.field("evicted_scripts", server.scripts().cache().evicted());
-    text.field("client_query_buffer_limit_disconnections", traffic.closedForInput());
-    text.field("client_output_buffer_limit_disconnections", traffic.closedForOutput());
+    text.field("evicted_keys", members.total(InfoCounter.EVICTED_KEYS));
+    text.field("evicted_clients", members.total(InfoCounter.EVICTED_CLIENTS));
+    text.field("evicted_scripts", members.total(InfoCounter.EVICTED_SCRIPTS));
+    text.field(
+        "client_query_buffer_limit_disconnections", members.total(InfoCounter.CLOSED_FOR_INPUT));
+    text.field(
+        "client_output_buffer_limit_disconnections", members.total(InfoCounter.CLOSED_FOR_OUTPUT));
     text.zeros("total_eviction_exceeded_time", "current_eviction_exceeded_time");
-    text.field("keyspace_hits", storage.hits());
-    text.field("keyspace_misses", storage.misses());
+    text.field("keyspace_hits", members.total(InfoCounter.HITS));
+    text.field("keyspace_misses", members.total(InfoCounter.MISSES));
     text.field("pubsub_channels", server.channels().count(ChannelKind.CHANNEL));
     text.field("pubsub_patterns", server.channels().count(ChannelKind.PATTERN));
     text.field("pubsubshard_channels", server.channels().count(ChannelKind.SHARD));
@@ -67,17 +71,13 @@ final class InfoStats {
     text.field("tracking_total_prefixes", server.clients().tracking().prefixCount());
     text.zeros("unexpected_error_replies");
     text.field(
-        "total_error_replies",
-        server.statistics().errors().sinceReset().values().stream()
-            .mapToLong(Long::longValue)
-            .sum());
+        "total_error_replies", members.errors().values().stream().mapToLong(Long::longValue).sum());
     text.zeros("dump_payload_sanitizations");
-    LoopFacts loops = traffic.loops();
-    text.field("total_reads_processed", loops.reads());
-    text.field("total_writes_processed", loops.writes());
+    text.field("total_reads_processed", members.total(InfoCounter.SOCKET_READS));
+    text.field("total_writes_processed", members.total(InfoCounter.SOCKET_WRITES));
     text.zeros("io_threaded_reads_processed", "io_threaded_writes_processed");
     text.zeros("reply_buffer_shrinks", "reply_buffer_expands");
-    eventLoops(text, loops, server);
+    eventLoops(text, members);
     DenialLog denials = server.access().denials();
     text.field("acl_access_denied_auth", denials.count(Denial.Reason.AUTH));
     text.field("acl_access_denied_cmd", denials.count(Denial.Reason.COMMAND));
@@ -85,27 +85,36 @@ final class InfoStats {
     text.field("acl_access_denied_channel", denials.count(Denial.Reason.CHANNEL));
     text.field("acl_access_denied_db", denials.count(Denial.Reason.DATABASE));
     if (server.cluster() != null) {
-      text.field("trivet_multi_slot_requests", traffic.multiSlotRequests());
+      text.field("trivet_multi_slot_requests", members.total(InfoCounter.MULTI_SLOT_REQUESTS));
     }
   }
 
-  private static void eventLoops(InfoText text, LoopFacts loops, ServerAccess server) {
-    long commandsNs = server.statistics().commands().durationNsSinceReset();
-    text.field("eventloop_cycles", loops.turns());
-    text.field("eventloop_duration_sum", TimeUnit.NANOSECONDS.toMicros(loops.turnsNs()));
-    text.field("eventloop_duration_cmd_sum", TimeUnit.NANOSECONDS.toMicros(commandsNs));
-    text.field("instantaneous_eventloop_cycles_per_sec", loops.turnsPerSecond());
-    text.field(
-        "instantaneous_eventloop_duration_usec",
-        TimeUnit.NANOSECONDS.toMicros(loops.recentTurnNs()));
+  private static double kilobytes(NodeMembers members, ToDoubleFunction<TrafficFacts> bytes) {
+    return members.sum(member -> Math.round(bytes.applyAsDouble(member.traffic())))
+        / BYTES_PER_KILOBYTE;
   }
 
-  static void commands(InfoText text, ServerAccess server) {
+  private static void eventLoops(InfoText text, NodeMembers members) {
+    long commandsNs = members.total(InfoCounter.COMMANDS_NS);
+    text.field("eventloop_cycles", members.total(InfoCounter.LOOP_TURNS));
+    text.field(
+        "eventloop_duration_sum",
+        TimeUnit.NANOSECONDS.toMicros(members.total(InfoCounter.LOOP_NS)));
+    text.field("eventloop_duration_cmd_sum", TimeUnit.NANOSECONDS.toMicros(commandsNs));
+    text.field(
+        "instantaneous_eventloop_cycles_per_sec",
+        members.sum(member -> member.traffic().loops().turnsPerSecond()));
+    text.field(
+        "instantaneous_eventloop_duration_usec",
+        TimeUnit.NANOSECONDS.toMicros(
+            members.max(member -> member.traffic().loops().recentTurnNs())));
+  }
+
+  static void commands(InfoText text, SessionAccess session) {
     text.section("Commandstats");
-    server
-        .statistics()
+    session
+        .members()
         .commands()
-        .sinceReset()
         .forEach((name, totals) -> text.field("cmdstat_" + name, counts(totals)));
   }
 
@@ -121,26 +130,25 @@ final class InfoStats {
         totals.failedCalls());
   }
 
-  static void errors(InfoText text, ServerAccess server) {
+  static void errors(InfoText text, SessionAccess session) {
     text.section("Errorstats");
-    server
-        .statistics()
+    session
+        .members()
         .errors()
-        .sinceReset()
         .forEach((word, count) -> text.field("errorstat_" + word, "count=" + count));
   }
 
-  static void latencies(InfoText text, ServerAccess server) {
+  static void latencies(InfoText text, SessionAccess session) {
+    ServerAccess server = session.server();
     text.section("Latencystats");
     if (!server.config().get(ObservabilityOptions.LATENCY_TRACKING)) {
       return;
     }
     List<Double> percentiles =
         server.config().get(ObservabilityOptions.LATENCY_TRACKING_INFO_PERCENTILES);
-    server
-        .statistics()
+    session
+        .members()
         .commands()
-        .sinceReset()
         .forEach((name, totals) -> {
           if (totals.calls() > 0) {
             text.field(

@@ -60,7 +60,7 @@ final class SlowLogGet {
           .summary("Forgets the slow commands.")
           .complexity("O(N) where N is the number of commands kept")
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
-          .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.SAME))
+          .routing(Routing.of(RequestPolicy.ALL_NODES, ResponsePolicy.COMMAND_LOG))
           .handler(SlowLogGet::reset);
 
   static final CommandSpec SPEC =

@@ -19,11 +19,12 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.Download;
+import io.trivet.server.view.SaveControl;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.SessionAccess;
+import io.trivet.server.view.Snapshots;
 import io.trivet.server.view.SyncWish;
-import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.Visitor;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -114,19 +115,19 @@ final class Sync {
   private static @Nullable Reply sync(Call call, SessionAccess session, Answer answer) {
     Set<SyncWish> wishes = Set.copyOf(session.traits().syncWishes());
     requireFit(session, wishes);
+    Snapshots.Source source = source(session, wishes);
     Save.requirePersistence(session.server(), "an RDB file");
     ServerAccess server = session.server();
     Download download = session.download();
-    Visitor<Snapshot> sender =
-        snapshot -> {
-          send(content(snapshot, wishes, server.clock().wallMs()), wishes, download.output());
-          LOG.info("RDB sent client={} sequence={}", session.id(), snapshot.sequence());
+    Visitor<Snapshots> sender =
+        snapshots -> {
+          send(content(snapshots, wishes, server.clock().wallMs()), wishes, download.output());
+          LOG.info("RDB sent client={}", session.id());
         };
     session.whenCommitted(() -> {
       var _ =
-          server
-              .saves()
-              .snapshot(download::isWanted, sender)
+          source
+              .take(download::isWanted, sender)
               .whenComplete((_, failure) -> end(failure, download, answer));
     });
     return null;
@@ -136,12 +137,27 @@ final class Sync {
     if (!wishes.contains(SyncWish.FILE_ONLY)) {
       throw new CommandError(ErrorText.NO_REDIS_REPLICA);
     }
-    if (session.isEarly() || (session.isOnOwnPort() && !wishes.contains(SyncWish.LIBRARIES_ONLY))) {
-      throw new CommandError(ErrorText.SYNC_OF_CLUSTER);
-    }
     if (session.subscriptions().isAny() || session.tracker() != null || session.isMonitor()) {
       throw new CommandError(ErrorText.SYNC_WITH_MESSAGES);
     }
+  }
+
+  /// Every shard has all libraries, so the node port needs other nodes only for keys.
+  private static Snapshots.Source source(SessionAccess session, Set<SyncWish> wishes) {
+    if (session.isEarly() || (session.isOnOwnPort() && !wishes.contains(SyncWish.LIBRARIES_ONLY))) {
+      Snapshots.Source cluster = session.server().clients().members().clusterSnapshots();
+      if (cluster == null) {
+        throw new CommandError(ErrorText.CLUSTER_DOWN);
+      }
+      return cluster;
+    }
+    requireData(session);
+    SaveControl saves = session.server().saves();
+    return (isWanted, reader) ->
+        saves.snapshot(isWanted, snapshot -> reader.visit(Snapshots.of(List.of(snapshot))));
+  }
+
+  private static void requireData(SessionAccess session) {
     int mostMs = session.server().config().get(GroupOptions.REPLICA_MAX_STALENESS_MS);
     boolean hasData =
         switch (session.server().group().serving()) {
@@ -155,12 +171,14 @@ final class Sync {
     }
   }
 
-  private static Content content(Snapshot snapshot, Set<SyncWish> wishes, long nowMs)
+  private static Content content(Snapshots snapshots, Set<SyncWish> wishes, long nowMs)
       throws IOException {
     if (wishes.contains(SyncWish.LIBRARIES_ONLY)) {
-      return new RdbFile(List.of(snapshot), nowMs, false)::writeLibraries;
+      return new RdbFile(snapshots, nowMs, false)::writeLibraries;
     }
-    RdbFile file = new RdbFile(List.of(snapshot), nowMs, snapshot.timedHashes(nowMs) > 0);
+    long[] timedHashes = {0};
+    snapshots.forEach(snapshot -> timedHashes[0] += snapshot.timedHashes(nowMs));
+    RdbFile file = new RdbFile(snapshots, nowMs, timedHashes[0] > 0);
     return target -> file.write(target, () -> {});
   }
 

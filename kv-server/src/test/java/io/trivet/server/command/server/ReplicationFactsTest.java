@@ -189,6 +189,14 @@ final class ReplicationFactsTest {
   }
 
   @Test
+  void groupWithoutDiscoveryIsNoCluster() {
+    node.group().becomePrimary(3, "n1", "n2");
+    client.ask("CONFIG", "SET", "cluster-discovery", "no");
+    assertThat(client.ask("CLUSTER", "INFO")).contains("cluster support disabled");
+    assertThat(client.ask("CLUSTER", "SLOTS")).contains("cluster support disabled");
+  }
+
+  @Test
   void clusterIsTheGroupWithAllSlots() {
     node.group().becomePrimary(3, "n1", "n2");
     assertThat(client.ask("CLUSTER", "INFO").lines())
