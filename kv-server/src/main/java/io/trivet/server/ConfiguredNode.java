@@ -60,6 +60,7 @@ public record ConfiguredNode(
     }
     boolean hasPassword =
         !config.get(SecurityOptions.REQUIREPASS).isEmpty()
+            || !config.get(SecurityOptions.PEER_SECRET_FILE).isEmpty()
             || !config.get(SecurityOptions.ACLFILE).isEmpty()
             || !config.get(SecurityOptions.USER).isEmpty();
     return new ConfiguredNode(

@@ -3,6 +3,7 @@ package io.trivet.cli.cluster;
 import io.trivet.cli.group.NodeView;
 import io.trivet.cli.group.Overview;
 import io.trivet.cli.group.RecoveryRun;
+import io.trivet.cli.group.RecoveryScope;
 import io.trivet.cli.node.LoginOptions;
 import java.io.IOException;
 import java.util.List;
@@ -33,6 +34,7 @@ final class ClusterRecover implements Callable<Integer> {
   /// The nodes of the cluster's map.
   private static final class Nodes implements RecoveryRun.Target {
     private final Lookout lookout;
+    private final RecoveryScope scope = new RecoveryScope();
     private List<String> withoutMap = List.of();
 
     Nodes(Lookout lookout) {
@@ -41,7 +43,9 @@ final class ClusterRecover implements Callable<Integer> {
 
     @Override
     public Overview look() throws IOException {
-      Overview overview = lookout.overview();
+      ClusterSurvey survey = lookout.look();
+      Overview overview = lookout.overview(survey);
+      scope.requireOneCluster(lookout.ports().getFirst(), survey.map(), overview);
       withoutMap =
           overview.nodes().stream()
               .filter(node -> node.info().problem().endsWith(ClusterSurvey.NO_MAP))

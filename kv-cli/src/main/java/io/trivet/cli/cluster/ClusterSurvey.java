@@ -18,6 +18,7 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.Placement;
+import io.trivet.raft.map.RestoredShards;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -228,7 +229,7 @@ public record ClusterSurvey(
   /// What is wrong and what to do, a line each.
   private List<String> notes() {
     List<String> notes = new ArrayList<>();
-    shards.forEach(shard -> notes.add(shard.wayOut(answeringNode().toString())));
+    shards.forEach(shard -> notes.add(wayOut(shard)));
     if (shards.stream().anyMatch(shard -> shard.group().primary() == null)) {
       notes.add(
           "Start every node that still has its disk. If a disk is lost for good, or the shards"
@@ -244,6 +245,15 @@ public record ClusterSurvey(
     notes.add(TlsPorts.difference(map.nodes(), nodes));
     notes.removeIf(String::isEmpty);
     return notes;
+  }
+
+  private String wayOut(ShardView view) {
+    int number = view.shard().number();
+    NodeId awaited = RestoredShards.awaitedNode(map, number);
+    return awaited == null || view.leader() != null
+        ? view.wayOut(answeringNode().toString())
+        : "shard %d: waits for its restored data from %s. If that node was left out of the restore, stop it, empty its dir and run kv restore there"
+            .formatted(number, awaited);
   }
 
   private NodeAddress answeringNode() {

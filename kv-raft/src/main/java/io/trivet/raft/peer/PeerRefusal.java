@@ -22,7 +22,8 @@ public enum PeerRefusal {
           + " an empty dir"),
   PASSWORD(
       "the nodes do not know each other's keys and have no password in common. Give the new node"
-          + " the current requirepass or the current ACL users; if it is not yours, firewall the"
+          + " the current requirepass or the current ACL users, or the peer-secret-file if"
+          + " the others have one; if it is not yours, firewall the"
           + " peer port"),
   CHANGED_KEY(
       "the node at that address has a new key, as after the loss of its disk. It is accepted once"

@@ -296,13 +296,16 @@ public final class MemberRun {
             gate,
             () -> settings == null || gate.isLeading(),
             node.clock());
-    return MemberBackups.open(
-        config,
-        plan.shard(),
-        this::mapText,
-        primacy,
-        services.pause(),
-        node.runtime().daemons("backup"));
+    MemberBackups opened =
+        MemberBackups.open(
+            config,
+            plan.shard(),
+            this::mapText,
+            primacy,
+            services.pause(),
+            node.runtime().daemons("backup"));
+    opened.schedule(config, plan.shard(), store -> Loopback.backUp(config, store));
+    return opened;
   }
 
   /// The cluster map that this node has; empty if it has none.

@@ -2,7 +2,6 @@ package io.trivet.server.node;
 
 import io.trivet.raft.peer.PeerSecrets;
 import io.trivet.server.acl.AccessControl;
-import io.trivet.server.acl.PeerPasswords;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.TlsOptions;
 import java.util.function.Supplier;
@@ -32,7 +31,7 @@ final class NodeSecrets implements Supplier<PeerSecrets> {
   }
 
   private synchronized void update() {
-    secrets = PeerPasswords.of(access.all());
+    secrets = access.peerSecrets();
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.trivet.server.session;
 
+import io.trivet.raft.NodeId;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.RestoredShards;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.view.ClusterFacts;
@@ -23,7 +26,11 @@ public final class ShardError {
       return error;
     }
     if (error.isOfRole()) {
-      return new CommandError(ErrorText.SHARD_DOWN, shard);
+      ClusterMap map = facts.map();
+      NodeId awaited = map == null ? null : RestoredShards.awaitedNode(map, shard);
+      return awaited == null
+          ? new CommandError(ErrorText.SHARD_DOWN, shard)
+          : new CommandError(ErrorText.SHARD_NOT_RESTORED, shard, awaited.text());
     }
     return error.text().equals(ErrorText.NO_REPLICAS.text())
         ? new CommandError(ErrorText.SHARD_WITHOUT_COPIES, shard)

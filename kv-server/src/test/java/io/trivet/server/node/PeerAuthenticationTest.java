@@ -91,6 +91,28 @@ final class PeerAuthenticationTest {
     awaitWrite(3, "kept");
   }
 
+  @Test
+  void withAPeerSecretThePasswordDoesNotAdmitANewNode() throws Exception {
+    String secret =
+        "peer-secret-file " + Files.writeString(folder.resolve("secret"), "s".repeat(32));
+    String seed = "cluster-seeds " + nodes.getFirst().peer();
+    for (int node : NODES) {
+      cluster.mapFile(node).write(map);
+      cluster.start(node, "requirepass first", secret);
+    }
+    awaitWrite(3, "first");
+    cluster.start(3, "requirepass first"); // a known node, as during the rollout
+    awaitWrite(3, "first");
+
+    loseDisk(3);
+    cluster.start(3, "requirepass first", seed);
+    RunningServer.await(() -> hasCounted(1, "first", "password"));
+    assertThat(cluster.directory(3).resolve("map")).doesNotExist();
+
+    cluster.start(3, "requirepass first", seed, secret);
+    awaitWrite(3, "first");
+  }
+
   /// No user is an administrator here, so peers prove all passwords together.
   @Test
   void aGroupWithOnlyAclUsersTakesInAnEmptyStandby() throws Exception {

@@ -4,7 +4,6 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
-import io.trivet.server.acl.PeerPasswords;
 import io.trivet.server.command.KeyCounts;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.CompatibleVersions;
@@ -51,7 +50,7 @@ final class InfoServer {
     text.field("redis_version", CompatibleVersions.REDIS);
     text.field("trivet_version", facts.version());
     text.field("trivet_peer_versions", GroupOptions.peerVersions(server.config()).toString());
-    boolean hasPassword = PeerPasswords.of(server.access().all()).areRequired();
+    boolean hasPassword = server.access().peerSecrets().areRequired();
     text.field(
         "trivet_peer_protection", PeerProtection.of(server.config().node(), hasPassword).label());
     text.field("redis_git_sha1", "00000000");

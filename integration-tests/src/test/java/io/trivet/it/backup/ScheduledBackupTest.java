@@ -1,0 +1,202 @@
+package io.trivet.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.cli.cluster.Cluster;
+import io.trivet.it.group.Patience;
+import io.trivet.it.process.Folder;
+import io.trivet.it.process.KvCall;
+import io.trivet.it.process.KvCommand;
+import io.trivet.it.wire.Wire;
+import io.trivet.server.BackupPlace;
+import io.trivet.server.node.TestCluster;
+import io.trivet.storage.repository.BackupManifest;
+import io.trivet.storage.repository.Repository;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Scheduled, encrypted backups of servers with a password, and their restore.
+@Tag("servers")
+final class ScheduledBackupTest {
+  private static final String PASSWORD = "secret";
+  private static final String KEY = "--backup-key-file";
+
+  @TempDir private Path folder;
+  private Path place;
+  private Path key;
+  private Path otherKey;
+  private TestCluster<?> nodes;
+
+  @BeforeEach
+  void prepare() throws IOException {
+    place = Files.createDirectory(folder.resolve("backups"));
+    key = Files.writeString(folder.resolve("key"), "k".repeat(32) + "\n");
+    otherKey = Files.writeString(folder.resolve("other"), "o".repeat(32));
+    nodes = TestCluster.inProcess(folder);
+  }
+
+  @AfterEach
+  void stop() {
+    nodes.close();
+  }
+
+  @Test
+  void nodeBacksUpAsItsOwnUserAndPrunes() throws IOException {
+    nodes.startStandalone(
+        1,
+        directives(
+            "backup-every 1",
+            "backup-keep 2",
+            "user saver on +backup >" + Files.readString(otherKey),
+            "backup-user saver",
+            "backup-password-file " + otherKey));
+    awaitReply(nodes.port(1), "OK", "SET", "a", "confidential");
+    BackupManifest first = awaitBackup();
+    Patience.until(() -> "a prune", () -> Files.notExists(place.resolve("backups/" + first.id())));
+    nodes.stop(1);
+
+    assertThat(Tool.backup("verify", place, KEY, key).success()).contains("1 key");
+    assertThat(Tool.backup("list", place).failure()).contains("is encrypted");
+    assertThat(Tool.backup("prune", place, "--keep=1", KEY, otherKey).failure())
+        .contains("wrong key");
+    Tool.backup("prune", place, "--keep=1", KEY, key).success();
+    Tool.restore(place, KEY, key, "--to-latest", "--dir", folder.resolve("restored")).success();
+    assertThat(Restored.in(folder.resolve("restored"))).containsEntry("a", "confidential");
+    try (Stream<Path> files = Files.walk(place)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("confidential");
+      }
+    }
+  }
+
+  @Test
+  void clusterServesEachShardOnlyOnceItIsRestored() throws IOException {
+    startAll();
+    KvCommand created =
+        KvCall.run(
+            new Cluster(), "create", "--yes", "-a", PASSWORD, address(1), address(2), address(3));
+    assertThat(created.exitCode()).as(created.output()).isZero();
+    awaitBackup();
+    Patience.until(
+        () -> "the backup's time on a standby",
+        () -> call(nodes.port(2) + 1, "INFO").matches("(?s).*trivet_backup_last_time:[1-9].*"));
+    awaitReply(nodes.port(1), "OK", "MSET", "b", "one", "c", "two", "a", "three");
+    long writtenMs = System.currentTimeMillis();
+    Patience.until(
+        () -> "the archive",
+        () ->
+            repository().archive().histories().stream()
+                    .filter(each -> each.reachMs() > writtenMs)
+                    .count()
+                == 3);
+    List.of(1, 2, 3).forEach(this::destroy);
+    Files.move(place, folder.resolve("old"));
+    Files.createDirectory(place);
+
+    assertThat(restore(1)).contains("newer writes", "--to-latest");
+    assertThat(restore(1, "--to-latest")).doesNotContain("newer writes");
+    startAll();
+    awaitReply(nodes.port(1), "one", "GET", "b");
+    assertThat(call(nodes.port(1), "GET", "c")).startsWith("SHARDDOWN");
+    assertThat(call(nodes.port(1), "GET", "c")).contains("node n2", "kv restore");
+    assertThat(status().output()).contains("shard 2: waits for its restored data from n2");
+
+    restore(2, "--to-latest");
+    start(2);
+    awaitReply(nodes.port(1), "two", "GET", "c");
+    Patience.until(() -> status().output(), () -> status().output().contains("2 of 3 standbys"));
+    restore(3, "--to-latest");
+    start(3);
+    awaitReply(nodes.port(1), "three", "GET", "a");
+    Patience.until(() -> status().output(), () -> status().exitCode() == 0);
+  }
+
+  private void startAll() throws IOException {
+    for (int node = 1; node <= 3; node++) {
+      start(node);
+    }
+  }
+
+  private void start(int node) throws IOException {
+    nodes.start(
+        node,
+        directives(
+            "backup-every 3600",
+            "group-promise-ms 3000",
+            "peer-secret-file " + otherKey,
+            "cluster-seeds " + TestCluster.HOST + ":" + nodes.peerPort(1)));
+  }
+
+  private String[] directives(String... more) {
+    return Stream.concat(
+            Stream.of(
+                "metrics-port 0",
+                "shutdown-timeout 0",
+                "requirepass " + PASSWORD,
+                "backup-to " + place,
+                "backup-key-file " + key,
+                "archive-log yes",
+                "archive-interval-ms 200"),
+            Stream.of(more))
+        .toArray(String[]::new);
+  }
+
+  private void destroy(int node) {
+    nodes.stop(node);
+    Folder.empty(nodes.directory(node));
+  }
+
+  private String restore(int node, String... options) {
+    destroy(node);
+    return Tool.restore(
+            Stream.concat(
+                    Stream.of(
+                        folder.resolve("old"),
+                        KEY,
+                        key,
+                        "--dir",
+                        nodes.directory(node),
+                        "--node",
+                        "n" + node),
+                    Stream.of(options))
+                .toArray())
+        .success();
+  }
+
+  private Repository repository() throws IOException {
+    return new Repository(BackupPlace.open(place.toString(), key));
+  }
+
+  private BackupManifest awaitBackup() throws IOException {
+    Patience.until(() -> "a scheduled backup", () -> repository().newest() != null);
+    return repository().newest();
+  }
+
+  private KvCommand status() {
+    return KvCall.run(new Cluster(), "status", "-a", PASSWORD, address(1));
+  }
+
+  private String address(int node) {
+    return TestCluster.HOST + ":" + nodes.port(node);
+  }
+
+  private static void awaitReply(int port, String reply, String... request) {
+    Patience.until(() -> "the reply " + reply, () -> call(port, request).equals(reply));
+  }
+
+  private static String call(int port, String... request) throws IOException {
+    try (Wire wire = Wire.connect(port)) {
+      wire.call("AUTH", PASSWORD);
+      return wire.call(request).text();
+    }
+  }
+}
