@@ -46,6 +46,10 @@ final class ConversionChecks {
     if (peers.stream().map(node -> node.field("tls-replication")).distinct().count() > 1) {
       found.add("the nodes differ in tls-replication, and could not connect: make it the same");
     }
+    if (peers.stream().map(node -> node.field("tls-cluster").equals("yes")).distinct().count()
+        > 1) {
+      found.add("the nodes differ in tls-cluster, and might not connect: make it the same");
+    }
     return found;
   }
 

@@ -61,6 +61,7 @@ final class Conversions implements ConversionControl {
     add(fields, "id", self);
     add(fields, "login-required", access.isLoginRequired() ? "yes" : "no");
     add(fields, "tls-replication", config.get(TlsOptions.TLS_REPLICATION) ? "yes" : "no");
+    add(fields, "tls-cluster", config.get(TlsOptions.TLS_CLUSTER) ? "yes" : "no");
     if (config.get(TlsOptions.TLS_PORT) != 0) {
       add(fields, "tls-distance", ClusterOptions.tlsDistance(config));
     }

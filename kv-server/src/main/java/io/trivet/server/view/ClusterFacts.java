@@ -54,8 +54,7 @@ public final class ClusterFacts {
       }
     }
     this.rules = shards.isEmpty() ? PlacementRules.NONE : shards.getFirst().rules();
-    this.division =
-        Objects.hash(shards.stream().map(each -> each.shard().slots()).toList(), rules);
+    this.division = Objects.hash(shards.stream().map(each -> each.shard().slots()).toList(), rules);
     this.layout =
         previous == null ? division : previous.layout + (previous.division == division ? 0 : 1);
     this.coversAllSlots =
