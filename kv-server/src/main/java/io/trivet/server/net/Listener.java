@@ -417,11 +417,11 @@ public final class Listener implements AutoCloseable {
   private synchronized CompletableFuture<?> detach() {
     isClosed = true;
     NodePortMembers.Attachment port = attachment;
-    attachment = null;
     if (port == null) {
       return CompletableFuture.completedFuture(true);
     }
-    return port.detach(LAST_ANSWERS_MS);
+    // Until its last reply has left, the member can still step down, which must end them (I27).
+    return port.detach(LAST_ANSWERS_MS).thenRun(() -> attachment = null);
   }
 
   /// Once only, and while it listens: after that the path may be another's.

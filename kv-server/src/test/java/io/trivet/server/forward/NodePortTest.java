@@ -142,6 +142,21 @@ final class NodePortTest {
     assertThat(client.ask("PING")).isEqualTo("PONG");
   }
 
+  /// As a standby, the member would see other frames committed under the same sequences.
+  @Test
+  void memberThatStepsDownWhileItStopsAnswersInDoubt() throws Exception {
+    NodeFixture first = members.member(1, 1).node();
+    sendUncommitted(first, "INCR " + here);
+    Thread stop = Thread.ofPlatform().start(() -> members.stop(1, 1));
+    await(() -> stop.getState() == Thread.State.WAITING);
+
+    members.member(1, 1).listener().closeClients().toCompletableFuture().join();
+    first.releaseLog();
+    stop.join();
+
+    assertThat(client.next()).contains("INDOUBT");
+  }
+
   @Test
   void replyThatAStoppedMemberHasNotCommittedNeverLeaves() throws Exception {
     NodeFixture first = members.member(1, 1).node();
