@@ -13,6 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("simulations")
 @ExtendWith(SimSeeds.class)
 final class StoppingPrimaryTest {
+  private static final long ISOLATION_NS = 1_300 * MS;
 
   @Test
   void itsSuccessorsCommitsReleaseNoneOfItsReplies() {
@@ -35,13 +36,17 @@ final class StoppingPrimaryTest {
       cluster.awaitRedundancy();
       cluster.machines.areClientsHeld = false;
       cluster.simulation.pass(300 * MS);
-      cluster.machines.isolate(machine, 1_300 * MS);
+      for (SimMachine other : cluster.machines.all()) {
+        cluster.machines.network.cut(machine, other, ISOLATION_NS);
+        cluster.machines.network.cut(other, machine, ISOLATION_NS);
+      }
+      machine.copies.forEach(copy -> copy.group.quorum.cut(copy.index, ISOLATION_NS));
       for (SimulatedGroup group : cluster.groups) {
         SimRequest write =
             new SimRequest(cluster.machines.history.newAppend(group.ownKeys().getFirst()));
         cluster.send(SimulatedCluster.nodePort(machine), write);
       }
-      cluster.simulation.pass(cluster.world.between(1_100 * MS, 1_300 * MS));
+      cluster.simulation.pass(ISOLATION_NS - cluster.world.between(MS, 200 * MS));
       machine.copies.forEach(cluster.machines::restart);
       cluster.simulation.pass(1_500 * MS);
     }
