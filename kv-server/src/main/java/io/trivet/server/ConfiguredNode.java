@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import io.trivet.server.config.ClusterWideOptions;
 import io.trivet.raft.PeerVersions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigAccess;
@@ -73,5 +74,10 @@ public record ConfiguredNode(
         endMs,
         tlsProblem,
         Machine.memoryBytes());
+  }
+
+  /// The directives that should have one value on all nodes of a cluster.
+  public static List<String> clusterWideDirectives() {
+    return ClusterWideOptions.names();
   }
 }

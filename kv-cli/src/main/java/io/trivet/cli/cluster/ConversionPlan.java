@@ -111,15 +111,22 @@ record ConversionPlan(
       throw new IOException(
           "--zones needs one zone for each of %s, in this order".formatted(sources));
     }
+    ConversionNode primary =
+        sources.size() == 1
+            ? sources.getFirst()
+            : GroupReadiness.of(sources).inOrder(sources).getLast();
     List<Founder> founders = new ArrayList<>();
     for (int i = 0; i < sources.size(); i++) {
       ConversionNode source = sources.get(i);
       String zone = zones.isEmpty() ? source.field("zone") : zones.get(i);
       founders.add(
-          new Founder(source.port(), node(source, zone, survey.group()), source.settings(), null));
+          new Founder(
+              source.port(),
+              node(source, zone, survey.group()),
+              withDirectivesOf(primary, source.settings()),
+              null));
     }
-    founders.addAll(
-        SideBySide.require(survey.added(), added -> founder(added, sources.getFirst())));
+    founders.addAll(SideBySide.require(survey.added(), added -> founder(added, primary)));
     return founders;
   }
 
@@ -138,13 +145,21 @@ record ConversionPlan(
 
   private static Founder founder(ConversionNode added, ConversionNode source) throws IOException {
     Founder asked = Founder.ask(added.port());
-    Map<String, String> settings = new TreeMap<>(asked.settings());
+    Map<String, String> settings = withDirectivesOf(source, asked.settings());
     OF_SOURCES.forEach(settings::remove);
-    source.settings().entrySet().stream()
-        .filter(each -> SharedSettings.isDirective(each.getKey()))
-        .forEach(each -> settings.put(each.getKey(), each.getValue()));
+
     MapNode node = asked.node().withShardPorts((int) added.number("shard-ports"));
     return new Founder(added.port(), node, settings, null);
+  }
+
+  /// Clients keep the behaviour of the node that serves them now.
+  private static Map<String, String> withDirectivesOf(
+      ConversionNode primary, Map<String, String> own) {
+    Map<String, String> settings = new TreeMap<>(own);
+    primary.settings().entrySet().stream()
+        .filter(each -> SharedSettings.isDirective(each.getKey()))
+        .forEach(each -> settings.put(each.getKey(), each.getValue()));
+    return settings;
   }
 
   private static ClusterMap ofGroup(FirstMap first, ConversionSurvey survey, GroupSurvey group)

@@ -2,7 +2,7 @@ package io.trivet.cli.doctor;
 
 import static io.trivet.cli.doctor.Patient.number;
 
-import io.trivet.server.config.ClusterWideOptions;
+import io.trivet.server.ConfiguredNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -20,7 +20,7 @@ final class SettingChecks {
                   "group-lease-ms",
                   "group-promise-ms",
                   "group-election-timeout-ms"),
-              ClusterWideOptions.names().stream())
+              ConfiguredNode.clusterWideDirectives().stream())
           .toList();
 
   /// All that any check reads of a node that runs. None is a secret, and none a shard's own.

@@ -5,6 +5,7 @@ import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.HiddenTopology;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.node.NodeInfo;
+import io.trivet.cli.node.Polling;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespProtocolException;
 import io.trivet.cli.resp.RespValue;
@@ -83,7 +84,13 @@ public final class Shards {
       readMap(map, login);
     } else {
       rules = PlacementRules.NONE;
-      List<Way> members = members(HiddenTopology.call(client, "CLUSTER", "SLOTS"));
+      RespValue slots =
+          Polling.await(
+              () -> HiddenTopology.call(client, "CLUSTER", "SLOTS"),
+              reply ->
+                  !(reply instanceof RespValue.Failure error && error.code().equals("CLUSTERDOWN")),
+              ANSWER_TIMEOUT_MS); // a member that has just started knows no primary yet
+      List<Way> members = members(slots);
       // Two groups that are set up alike differ in nothing but their processes.
       boolean isAmongThem = members.stream().anyMatch(way -> runs(way, info.get("run_id")));
       ways.add(isAmongThem ? members : List.of());

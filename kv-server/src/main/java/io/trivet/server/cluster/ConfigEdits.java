@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,13 @@ final class ConfigEdits {
 
   /// Persistent: never change, never reuse.
   private static final int KIND = 45;
+
+  /// A line that version 0.3 did not write. Persistent: never change, never reuse.
+  private static final String MARKER = "#2";
+
+  /// Without the marker, the file says nothing about these.
+  private static final Set<String> ADDED_LATER =
+      Set.of("confirmed-reads", "group-auto-resume", "repair-after");
 
   private final Config config;
 
@@ -65,10 +73,14 @@ final class ConfigEdits {
           e.getMessage());
       return Map.of();
     }
-    saved = before;
+    boolean isComplete = before.remove(MARKER) != null;
+    saved = isComplete ? before : null;
     Map<String, String> now = directives;
     Map<String, String> edits = new HashMap<>(config.configured().all());
     edits.keySet().removeIf(name -> Objects.equals(before.get(name), now.get(name)));
+    if (!isComplete) {
+      edits.keySet().removeAll(ADDED_LATER);
+    }
     return edits;
   }
 
@@ -102,7 +114,7 @@ final class ConfigEdits {
   }
 
   private static ByteBuffer encode(Map<String, String> values) {
-    StringBuilder text = new StringBuilder();
+    StringBuilder text = new StringBuilder(MARKER + "\n");
     new TreeMap<>(values).forEach((name, value) -> text.append(name + " " + value + "\n"));
     return StandardCharsets.UTF_8.encode(text.toString());
   }

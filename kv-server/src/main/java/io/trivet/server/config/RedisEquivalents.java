@@ -56,7 +56,10 @@ public final class RedisEquivalents {
         warnings.accept("min-in-sync 1 overrides min-replicas-to-write 1: remove one of the two");
       }
     }
-    if (values.get(ClusterOptions.CLUSTER_ENABLED) && !given.contains(ClusterOptions.ZONE)) {
+    if (values.get(REPLICA_PRIORITY) == 0 && isReplicated(values)) {
+      warnings.accept("with replica-priority 0, this node does not replace a failed primary");
+    }
+    if (!given.contains(ClusterOptions.ZONE)) {
       try {
         ClusterOptions.ZONE.check(values.get(AVAILABILITY_ZONE));
         values = values.with(ClusterOptions.ZONE, values.get(AVAILABILITY_ZONE));

@@ -9,6 +9,7 @@ import io.trivet.server.view.ShardFacts;
 import io.trivet.server.view.Snapshots;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.draft.CommittedDraft;
+import io.trivet.storage.member.DataDirectory;
 import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.SnapshotMaker;
 import io.trivet.storage.snapshot.SnapshotSettings;
@@ -91,8 +92,12 @@ final class ClusterSnapshots implements Snapshots.Source, AutoCloseable {
     if (!facts.coversAllSlots()) {
       throw new IOException("a shard is being split. Try again");
     }
+    if (!facts.hasCrossShardTransactions()) { // the replay would load collections whole
+      throw new IOException("the cluster's upgrade is not complete: use kv export");
+    }
     deleteFiles();
     try {
+      DataDirectory.prepare(root());
       finishTransactions(fetch(facts.shards(), isWanted));
       reader.visit(visitor -> {
         for (ShardFacts shard : facts.shards()) {

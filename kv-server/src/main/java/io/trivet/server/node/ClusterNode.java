@@ -7,6 +7,7 @@ import io.trivet.raft.map.MapText;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.NodeTalk;
 import io.trivet.server.config.Config;
+import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.crossshard.transport.TransactionPort;
 import io.trivet.server.failover.PeerSide;
@@ -21,9 +22,11 @@ import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterChanges;
 import io.trivet.server.view.ClusterSettings;
 import io.trivet.server.view.MapAccess;
+import io.trivet.storage.member.DataDirectory;
 import io.trivet.storage.member.VolatileClones;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +91,9 @@ final class ClusterNode implements ServingPart, MapAccess {
   static ClusterNode open(Node node, Config config, Health health, VolatileClones clones)
       throws IOException {
     ConversionStart.ofClusterNode(config);
+    if (Files.isDirectory(config.get(DurabilityOptions.DIR))) {
+      DataDirectory.prepare(config.get(DurabilityOptions.DIR)); // the map has password hashes
+    }
     ClusterNode opened = new ClusterNode(node, config, health, clones);
     health.addReady("cluster", opened::absence);
     new ClusterReadiness(opened.table, config, node.clock())

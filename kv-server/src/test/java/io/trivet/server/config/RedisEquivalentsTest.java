@@ -47,7 +47,7 @@ final class RedisEquivalentsTest {
 
   @Test
   void aValidAvailabilityZoneIsTheDefaultZone() throws Exception {
-    assertThat(load(CLUSTER + "availability-zone a").get(ClusterOptions.ZONE)).isEqualTo("a");
+    assertThat(load("availability-zone a").get(ClusterOptions.ZONE)).isEqualTo("a");
     assertThat(load(CLUSTER + "zone \"\"\navailability-zone a").get(ClusterOptions.ZONE)).isEmpty();
     assertThat(RedisEquivalents.availabilityZone(load(CLUSTER + "zone b"))).isEqualTo("b");
 
@@ -60,6 +60,8 @@ final class RedisEquivalentsTest {
   void onlyPriorityZeroPreventsAFailover() throws Exception {
     assertThat(ClusterOptions.failsOver(load("replica-priority 0"))).isFalse();
     assertThat(ClusterOptions.failsOver(load("replica-priority 1"))).isTrue();
+    assertThat(load(CLUSTER + "replica-priority 0").warnings())
+        .anyMatch(each -> each.contains("does not replace"));
   }
 
   private Config load(String text) throws Exception {

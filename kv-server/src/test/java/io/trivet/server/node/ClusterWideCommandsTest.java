@@ -91,7 +91,8 @@ final class ClusterWideCommandsTest {
     RunningServer.await(
         () -> client.ask("CONFIG", "SET", "min-replicas-to-write", "1").equals("OK"));
     assertThat(ask(2, "CONFIG", "GET", "min-in-sync")).isEqualTo("[min-in-sync, 2]");
-    assertThat(client.ask("CONFIG", "SET", "min-slaves-to-write", "0")).isEqualTo("OK");
+    assertThat(client.ask("CONFIG", "SET", "min-slaves-to-write", "0", "min-slaves-max-lag", "10"))
+        .isEqualTo("OK");
     assertThat(ask(3, "CONFIG", "GET", "min-replicas-to-write")).endsWith(", 0]");
   }
 

@@ -199,7 +199,7 @@ public final class DataDirectory implements Folders, ImagePlace {
   /// Makes the directory at `path` if need be, and its owner's alone, before a tool puts data
   /// there.
   ///
-  /// @throws StoreException if it is open to others and not this process's
+  /// @throws StoreException if the path is no directory
   public static void prepare(Path path) throws IOException {
     prepare(path, new StorageListener() {});
   }

@@ -73,7 +73,7 @@ final class ConfigGet {
           .secrets(ConfigGet::isSecret)
           .routing(
               Routing.allShardsIf(
-                  request -> names(request, 2).allMatch(GroupPolicyChange::isOfPolicy),
+                  request -> GroupPolicyChange.areOfPolicy(names(request, 2).toList()),
                   ResponsePolicy.SAME))
           .deferredHandler(ConfigGet::set, ConfigGet::setAtOnce);
 
@@ -120,7 +120,7 @@ final class ConfigGet {
     Map<String, String> options = session.server().config().show(names, access(session));
     List<Reply> flat = new ArrayList<>();
     if (session.isOnOwnPort()) {
-      options.keySet().removeIf(GroupPolicyChange::isOfPolicy); // those of one shard of several
+      options.keySet().removeAll(GroupPolicyChange.OPTIONS); // those of one shard of several
       Config node = session.server().config().node();
       List<String> ports =
           options.keySet().stream().filter(name -> name.matches("(?i)(tls-)?port")).toList();

@@ -21,13 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// configuration follows, as that of the other members does.
 record GroupPolicyChange(ServerAccess server, PolicyControl control, CommitPolicy wanted) {
   private static final long PATIENCE_MS = 10_000;
-  private static final List<String> OPTIONS =
-      List.of(
-          "appendfsync",
-          "write-policy",
-          "min-in-sync",
-          "min-replicas-to-write",
-          "min-slaves-to-write");
+  static final List<String> OPTIONS = List.of("appendfsync", "write-policy", "min-in-sync");
 
   /// The change of the group's options that settings come to; null if there is none, or only the
   /// primary's own copy is concerned. While a change is undecided, the present values are one too:
@@ -62,7 +56,16 @@ record GroupPolicyChange(ServerAccess server, PolicyControl control, CommitPolic
 
   /// Whether an option is the group's.
   static boolean isOfPolicy(String option) {
-    return OPTIONS.stream().anyMatch(option::equalsIgnoreCase);
+    return OPTIONS.stream().anyMatch(option::equalsIgnoreCase)
+        || option.matches("(?i)min-(replicas|slaves)-to-write");
+  }
+
+  /// Whether all options of a CONFIG SET are the group's. Tools for Redis also send the lag.
+  static boolean areOfPolicy(List<String> options) {
+    return options.stream().anyMatch(GroupPolicyChange::isOfPolicy)
+        && options.stream()
+            .allMatch(
+                each -> isOfPolicy(each) || each.matches("(?i)min-(replicas|slaves)-max-lag"));
   }
 
   /// Asks for it, and sets the options when it is in force.

@@ -135,14 +135,14 @@ final class InfoTest {
 
   @Test
   void failedAuthenticationIsCounted() {
-    client.ask("CONFIG", "SET", "requirepass", "secret");
+    client.ask("CONFIG", "SET", "requirepass", "sesame");
     NodeClient guest = node.connect();
     guest.ask("AUTH", "guess");
     guest.ask("HELLO", "3", "AUTH", "default", "guess");
     assertThat(client.ask("INFO", "stats").lines()).contains("acl_access_denied_auth:2");
     for (String[] request :
         new String[][] {{"INFO", "everything"}, {"SLOWLOG", "GET", "-1"}, {"CONFIG", "GET", "*"}}) {
-      assertThat(client.ask(request)).doesNotContain("secret").doesNotContain("guess");
+      assertThat(client.ask(request)).doesNotContain("sesame").doesNotContain("guess");
     }
   }
 
