@@ -451,6 +451,19 @@ tests:
         eval_time: 20m
         exp_samples: [{value: 1, labels: '{alertname="TrivetBackupOld", job="trivet", shard="1"}'}]
 
+  - name: a scheduled backup fails twice, an hour apart, and then succeeds
+    interval: 1m
+    input_series:
+      - {series: 'up{job="trivet", instance="n1"}', values: 1x200}
+      - {series: 'trivet_backup_failures_total{job="trivet", instance="n1", shard="1"}', values: 0x4 1x59 2x135}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m}
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: &backupFailing [{value: 1, labels: '{alertname="TrivetBackupFailing", job="trivet"}'}]
+      - {expr: *firing, eval_time: 130m, exp_samples: *backupFailing}
+      - {expr: *firing, eval_time: 190m}
+
   - name: the store of the archive is away for shard 1, and for two minutes for shard 2
     interval: 1m
     input_series:

@@ -317,6 +317,14 @@ groups:
           summary: The last backup is {{ $value | humanizeDuration }} old.
           description: Run kv backup manually and read its output; then check the job that schedules it. docs/operate/backup-restore.md
 
+      # Retries are up to an hour apart, so the alert stays on between them.
+      - alert: TrivetBackupFailing
+        expr: sum by (job) (increase(trivet_backup_failures_total[2h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A scheduled backup or prune failed in the last two hours.
+          description: The log of the primary, in a cluster that of shard 1, has the reason. docs/operate/backup-restore.md#back-up
+
       - alert: TrivetArchiveBehind
         expr: max by (job, shard) (trivet_archive_lag_seconds) > 60
         for: 5m

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 /// archive-claim:  HOME HISTORY       HOME is the machine's boot id and the directory's inode
 ///                 restored *         written by kv restore
+///                 confirmed *        restored, and since backed up to backup-to without archiving
 /// ```
 ///
 /// With a note from another home, it first watches that history. A primary publishes each turn even
@@ -82,6 +83,11 @@ public final class ArchiveClaim {
     return Arrays.equals(directory.get(FILE), RESTORED.getBytes(UTF_8));
   }
 
+  /// Ends [#isRestored]. The member still watches before it first archives. Durable on return.
+  static void confirmRestore(FolderStore directory) throws IOException {
+    directory.put(FILE, ("confirmed " + ANY_HISTORY).getBytes(UTF_8));
+  }
+
   /// Whether this member may write without [#watch].
   boolean isGranted() {
     return isGranted;
@@ -113,7 +119,7 @@ public final class ArchiveClaim {
     if (hasRival) {
       throw new IOException(
           "another server writes this archive, and this node is a restored or copied one, so it"
-              + " archives nothing. Give it a backup-to of its own or archive-log no; if it replaces"
+              + " archives nothing. Give it a backup-to of its own; if it replaces"
               + " that server, stop that server and restart this node");
     }
     isGranted =

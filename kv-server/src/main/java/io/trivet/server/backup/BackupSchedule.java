@@ -10,19 +10,23 @@ import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Takes and prunes backups for `backup-every` and `backup-keep` (ADR 0151).
 ///
-/// The repository alone says when a backup is due, so restarts and failovers need no state.
+/// The repository says when a backup is due, so restarts and failovers need no state.
 ///
 /// Threads: its own, which touches no file of the storage and may therefore be interrupted.
 public final class BackupSchedule {
@@ -41,22 +45,22 @@ public final class BackupSchedule {
     BackupManifest run(ObjectStore store) throws IOException;
   }
 
-  /// A member's part in the schedule.
-  enum Role {
-    /// Another member or deployment takes the backups.
-    IDLE,
-    /// It was restored, and the original may still run: it waits until a whole backup was missed.
-    RESTORED,
-    ACTIVE
-  }
-
   private final Archiver.Place place;
   private final Job job;
-  private final Supplier<Role> role;
+  private final ScheduleGuard.Member member;
+  private final ScheduleGuard guard;
   private final long everyMs;
   private final int keep;
   private final Clock clock;
   private final AtomicLong failures = new AtomicLong();
+
+  /// Backups that were dated in the future. They do not count as recent when that time comes.
+  private final Set<String> misdated = new HashSet<>();
+
+  /// When this schedule began its last backup, if that is misdated; else 0.
+  private long misdatedStartMs;
+
+  private long notifiedMs;
   private long nextCheckNs;
   private long retryMs = CHECK_MS;
   private volatile boolean isStopped;
@@ -64,10 +68,16 @@ public final class BackupSchedule {
 
   /// @param keep 0 never prunes
   BackupSchedule(
-      Archiver.Place place, Job job, Supplier<Role> role, long everyMs, int keep, Clock clock) {
+      Archiver.Place place,
+      Job job,
+      ScheduleGuard.Member member,
+      long everyMs,
+      int keep,
+      Clock clock) {
     this.place = place;
     this.job = job;
-    this.role = role;
+    this.member = member;
+    this.guard = new ScheduleGuard(member);
     this.everyMs = everyMs;
     this.keep = keep;
     this.clock = clock;
@@ -89,18 +99,26 @@ public final class BackupSchedule {
 
   /// Takes a backup and prunes, if that is due. No failure of a backup may stop the node.
   void tick() {
-    Role now = role.get();
-    if (isStopped || now == Role.IDLE || clock.monotonicNs() - nextCheckNs < 0) {
+    boolean isActive = member.isActive();
+    long lastBackupMs = member.lastBackupMs();
+    boolean isUnconfirmed = member.restore() == ScheduleGuard.Restore.UNCONFIRMED;
+    boolean mustCheck =
+        (isActive && clock.monotonicNs() - nextCheckNs >= 0)
+            || ((isActive || isUnconfirmed) && lastBackupMs != notifiedMs);
+    if (isStopped || !mustCheck) {
       return;
     }
-    long pauseMs = CHECK_MS;
+    notifiedMs = lastBackupMs;
+    long pauseMs = 0;
     try {
       Repository repository = new Repository(place.open());
-      long remainingMs = remainingMs(repository, now);
-      if (remainingMs <= 0) {
-        prune(repository, job.run(repository.store()));
+      SortedMap<String, Long> times = repository.timesMs();
+      noteMisdated(times);
+      if (isActive) {
+        guard.check(repository, idsToCheck(times));
+        pauseMs = backUpIfDue(repository, times);
       } else {
-        pauseMs = Math.min(pauseMs, remainingMs);
+        guard.follow(repository, idsToCheck(times));
       }
       retryMs = CHECK_MS;
     } catch (IOException | RuntimeException e) {
@@ -113,13 +131,50 @@ public final class BackupSchedule {
     nextCheckNs = clock.monotonicNs() + Math.min(pauseMs, everyMs) * Clock.NS_PER_MS;
   }
 
-  private long remainingMs(Repository repository, Role now) throws IOException {
+  private void noteMisdated(SortedMap<String, Long> times) {
+    long limitMs = clock.wallMs() + SKEW_MS;
+    misdated.retainAll(times.keySet());
+    times.forEach((id, timeMs) -> {
+      if (timeMs > limitMs) {
+        misdated.add(id);
+      }
+    });
+    if (misdatedStartMs > limitMs) {
+      misdatedStartMs = 0;
+    }
+  }
+
+  /// Misdated backups count as the oldest, unless one is this member's last. Otherwise a manual
+  /// backup could not become the newest.
+  private List<String> idsToCheck(SortedMap<String, Long> times) {
+    Long ownMs = notifiedMs - notifiedMs % 1_000;
+    return times.keySet().stream()
+        .sorted(Comparator.comparing(id -> !misdated.contains(id) || ownMs.equals(times.get(id))))
+        .toList();
+  }
+
+  /// Returns the milliseconds until the next check.
+  private long backUpIfDue(Repository repository, SortedMap<String, Long> times)
+      throws IOException {
     long nowMs = clock.wallMs();
-    long lastMs = repository.newestTimeMs(nowMs + SKEW_MS);
-    long remainingMs = lastMs == 0 ? 0 : lastMs + (now == Role.RESTORED ? 2 : 1) * everyMs - nowMs;
-    return remainingMs > 0 && now == Role.ACTIVE && hasGap(repository, lastMs, nowMs)
-        ? 0
-        : remainingMs;
+    long lastMs =
+        times.entrySet().stream()
+            .filter(each -> !misdated.contains(each.getKey()))
+            .mapToLong(Map.Entry::getValue)
+            .reduce(misdatedStartMs, Math::max);
+    long remainingMs = lastMs == 0 ? 0 : lastMs + everyMs - nowMs;
+    if (remainingMs > 0 && !hasGap(repository, lastMs, nowMs)) {
+      return Math.min(CHECK_MS, remainingMs);
+    }
+    BackupManifest backup = backUp(repository);
+    boolean isMisdated = backup.timeMs() > clock.wallMs(); // by another primary's clock
+    misdatedStartMs = isMisdated ? nowMs : 0;
+    if (isMisdated) {
+      misdated.add(backup.id());
+    }
+    guard.backedUp(repository, backup);
+    prune(repository, isMisdated ? nowMs : backup.timeMs());
+    return CHECK_MS;
   }
 
   private static boolean hasGap(Repository repository, long afterMs, long lastMs)
@@ -129,15 +184,35 @@ public final class BackupSchedule {
             afterMs < each.begunMs() && each.begunMs() <= lastMs && !each.beginsWithSplit());
   }
 
+  private BackupManifest backUp(Repository repository) throws IOException {
+    try {
+      return job.run(repository.store());
+    } catch (IOException | RuntimeException e) {
+      if (retryMs > CHECK_MS && !isStopped) { // the first retry reuses the chunks
+        deleteUnusedChunks(repository);
+      }
+      throw e;
+    } finally {
+      notifiedMs = member.lastBackupMs();
+    }
+  }
+
+  private void deleteUnusedChunks(Repository repository) {
+    try (RepositoryLock lock = lockForPruning(repository)) {
+      int chunks = Pruning.deleteUnusedChunks(repository, lock);
+      LOG.info("deleted the chunks of failed backups chunks={}", chunks);
+    } catch (IOException e) {
+      LOG.warn("cannot delete the chunks of failed backups yet reason={}", FileFailure.text(e));
+    }
+  }
+
   /// Also keeps by age, or a burst of gaps or manual backups would shorten the recovery window.
-  private void prune(Repository repository, BackupManifest newest) {
+  private void prune(Repository repository, long newestMs) {
     if (keep == 0) {
       return;
     }
-    try (RepositoryLock lock =
-        RepositoryLock.take(
-            repository.store(), RepositoryLock.Purpose.PRUNE, clock, new SecureRandom())) {
-      long keepFromMs = newest.timeMs() - keep * everyMs + TICK_MS;
+    try (RepositoryLock lock = lockForPruning(repository)) {
+      long keepFromMs = newestMs - keep * everyMs + TICK_MS;
       Pruning pruned = Pruning.run(repository, lock, keep, keepFromMs, Set.of());
       LOG.info(
           "pruned the backup repository backups={} wal_bytes={}",
@@ -146,6 +221,11 @@ public final class BackupSchedule {
     } catch (IOException e) {
       report("pruning failed and will be retried after the next backup. Check backup-to", e);
     }
+  }
+
+  private RepositoryLock lockForPruning(Repository repository) throws IOException {
+    return RepositoryLock.take(
+        repository.store(), RepositoryLock.Purpose.PRUNE, clock, new SecureRandom());
   }
 
   private void report(String event, Exception failure) {

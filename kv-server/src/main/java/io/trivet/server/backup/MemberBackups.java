@@ -147,26 +147,15 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
     if (everyMs > 0 && shard <= LogArchive.MAP_SHARD) {
       Archiver.Place place = () -> Places.repository(config);
       place.open();
-      boolean isRestored = ArchiveClaim.isRestored(folder);
       schedule =
           new BackupSchedule(
               place,
               job,
-              () -> role(isRestored),
+              new ScheduledMember(primacy, folder, archiver, this::lastBackupMs),
               everyMs,
               config.get(BackupOptions.BACKUP_KEEP),
               primacy.clock());
     }
-  }
-
-  /// A trial copy must neither add to its original's backups nor prune them.
-  private BackupSchedule.Role role(boolean isRestored) {
-    if (!primacy.isPrimary().getAsBoolean() || (archiver != null && !archiver.ownsArchive())) {
-      return BackupSchedule.Role.IDLE;
-    }
-    return archiver == null && isRestored && lastBackupMs == 0
-        ? BackupSchedule.Role.RESTORED
-        : BackupSchedule.Role.ACTIVE;
   }
 
   /// Begins to archive, and shows its numbers.

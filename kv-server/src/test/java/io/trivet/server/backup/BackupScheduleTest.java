@@ -2,16 +2,25 @@ package io.trivet.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.backup.ScheduleGuard.Position;
+import io.trivet.server.backup.ScheduleGuard.Restore;
+import io.trivet.storage.image.ImageManifest;
+import io.trivet.storage.log.EpochTable;
 import io.trivet.storage.repository.BackupManifest;
+import io.trivet.storage.repository.Chunk;
 import io.trivet.storage.repository.FrameMark;
 import io.trivet.storage.repository.History;
 import io.trivet.storage.repository.MemoryStore;
 import io.trivet.storage.repository.Repository;
+import io.trivet.storage.repository.RepositoryLock;
 import io.trivet.storage.time.SettableClock;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// An hourly schedule that keeps three backups.
 final class BackupScheduleTest {
@@ -20,10 +29,11 @@ final class BackupScheduleTest {
   private final SettableClock clock = new SettableClock();
   private final SplittableRandom random = new SplittableRandom(1);
   private final Repository repository = new Repository(new MemoryStore());
-  private BackupSchedule.Role role = BackupSchedule.Role.ACTIVE;
+  private final SimMember member = new SimMember();
   private BackupSchedule schedule = schedule(3);
   private boolean isFailing;
   private int attempts;
+  private long skewMs;
 
   @Test
   void backsUpAtOnceAndThenHourlyAcrossRestarts() throws IOException {
@@ -58,25 +68,110 @@ final class BackupScheduleTest {
   }
 
   @Test
-  void failuresBackOffAndPruneNothing() throws IOException {
+  void failuresBackOffAndDeleteOnlyTheirChunks() throws IOException {
     assertThat(attemptsIn(180)).isEqualTo(3);
     isFailing = true;
     assertThat(attemptsIn(60)).isEqualTo(6);
     assertThat(attemptsIn(600)).isEqualTo(10);
     assertThat(schedule.failures()).isEqualTo(16);
+    assertThat(repository.chunks().keySet())
+        .containsExactlyInAnyOrderElementsOf(
+            repository.backups().stream().flatMap(each -> each.chunks().stream()).toList());
     assertThat(repository.backups()).hasSize(3);
   }
 
   @Test
-  void restoredMemberTakesOverOnlyAfterItsOriginalHasStopped() throws IOException {
-    role = BackupSchedule.Role.IDLE;
-    assertThat(attemptsIn(5)).isZero();
-    role = BackupSchedule.Role.RESTORED;
-    for (int hour = 0; hour < 3; hour++) {
-      commit(clock.wallMs());
-      assertThat(attemptsIn(70)).isZero();
+  void chunksOfAFailedFirstBackupStayForOneRetryAndDuringAnotherBackup() throws IOException {
+    schedule = schedule(0);
+    isFailing = true;
+    assertThat(attemptsIn(1)).isOne();
+    try (RepositoryLock _ =
+        RepositoryLock.take(repository.store(), RepositoryLock.Purpose.BACKUP, clock, random)) {
+      assertThat(attemptsIn(1)).isOne();
     }
+    assertThat(repository.chunks()).hasSize(2);
+    assertThat(attemptsIn(2)).isOne();
+    assertThat(repository.chunks()).isEmpty();
+  }
+
+  @Test
+  void restoredMemberWaitsForAManualBackupIntoThisRepository() throws IOException {
+    member.lastBackupMs = commit(clock.wallMs()).timeMs() + 1; // into another repository
+    member.restore = Restore.UNCONFIRMED;
+    assertThat(attemptsIn(600)).isZero();
+    assertThat(schedule.failures()).isPositive();
+
+    backUp();
+    assertThat(attemptsIn(1)).isZero();
+    member.lastBackupMs = clock.wallMs();
+    schedule = schedule(3);
+    assertThat(attemptsIn(120)).isEqualTo(2);
+    assertThat(schedule.failures()).isZero();
+  }
+
+  @Test
+  void restoredStandbyNoticesABackupAndTakesNone() throws IOException {
+    member.isActive = false;
+    member.restore = Restore.UNCONFIRMED;
+    backUp();
+    assertThat(attemptsIn(120)).isZero();
+    assertThat(member.restore).isEqualTo(Restore.NONE);
+  }
+
+  @Test
+  void restoredMemberUsesAnEmptyRepository() {
+    member.restore = Restore.UNCONFIRMED;
+    assertThat(attemptsIn(120)).isEqualTo(2);
+    assertThat(member.restore).isEqualTo(Restore.NONE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 0, 99, false", "2, 0, 500, true", "1, 0, 500, false", "3, 99, 500, false"})
+  void emptiedDataWaitsForAManualBackupEvenAfterGrowthAndFailover(
+      int epoch, long epochStart, long sequence, boolean isNew) throws IOException {
+    commit(clock.wallMs());
+    member.position = new Position(epoch, epochStart, sequence, isNew);
+    assertThat(attemptsIn(120)).isZero();
+    member.position = new Position(9, 900, 1_000, true);
+    schedule = schedule(3);
+    assertThat(attemptsIn(120)).isZero();
+    assertThat(schedule.failures()).isPositive();
+
+    backUp();
+    assertThat(attemptsIn(61)).isOne();
+    assertThat(repository.store().list("holds")).isEmpty();
+  }
+
+  @Test
+  void restoreThatOwnsTheArchiveEndsASuspension() throws IOException {
+    commit(clock.wallMs());
+    member.position = new Position(1, 0, 50, true);
+    assertThat(attemptsIn(120)).isZero();
+    member.restore = Restore.REPLACES_ORIGINAL;
     assertThat(attemptsIn(60)).isOne();
+  }
+
+  @Test
+  void promotedReplacementContinuesTheSchedule() throws IOException {
+    commit(clock.wallMs());
+    member.position = new Position(3, 100, 100, true);
+    assertThat(attemptsIn(61)).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 200, 10_000})
+  void fastClockOfAnotherPrimaryChangesNeitherIntervalNorRetention(int minutes) throws IOException {
+    for (int burst = 0; burst < 5; burst++) {
+      backUp();
+      clock.advanceMs(MINUTE_MS);
+    }
+    skewMs = minutes * MINUTE_MS;
+    assertThat(attemptsIn(120)).isEqualTo(2);
+    assertThat(repository.backups()).hasSize(7);
+    assertThat(attemptsIn(600)).isEqualTo(10);
+    skewMs = 0;
+    assertThat(attemptsIn(600)).isEqualTo(10);
+    assertThat(schedule.failures()).isZero();
   }
 
   @Test
@@ -90,20 +185,39 @@ final class BackupScheduleTest {
 
   private BackupSchedule schedule(int keep) {
     return new BackupSchedule(
-        repository::store, _ -> backUp(), () -> role, 60 * MINUTE_MS, keep, clock);
+        repository::store, _ -> backUp(), member, 60 * MINUTE_MS, keep, clock);
   }
 
   private BackupManifest backUp() throws IOException {
     attempts++;
     if (isFailing) {
+      putChunk();
       throw new IOException("no primary");
     }
-    return commit(clock.wallMs());
+    member.lastBackupMs = clock.wallMs() + skewMs;
+    return commit(member.lastBackupMs);
+  }
+
+  private Chunk putChunk() throws IOException {
+    byte[] bytes = new byte[8];
+    random.nextBytes(bytes);
+    repository.put(Chunk.of(bytes), bytes);
+    return Chunk.of(bytes);
   }
 
   private BackupManifest commit(long timeMs) throws IOException {
+    long end = member.position.sequence();
+    var shard =
+        new BackupManifest.Shard(
+            0,
+            new ImageManifest(1, 0, 0, 0, EpochTable.empty(), List.of()),
+            List.of(),
+            List.of(putChunk()),
+            end,
+            new FrameMark(0, end, member.position.epoch(), 0, timeMs),
+            null);
     var backup =
-        new BackupManifest(Repository.newId(timeMs, random), "", timeMs, "", false, List.of());
+        new BackupManifest(Repository.newId(timeMs, random), "", timeMs, "", false, List.of(shard));
     repository.commit(backup);
     return backup;
   }
@@ -115,5 +229,37 @@ final class BackupScheduleTest {
       clock.advanceMs(MINUTE_MS);
     }
     return attempts;
+  }
+
+  private static final class SimMember implements ScheduleGuard.Member {
+    boolean isActive = true;
+    long lastBackupMs;
+    Position position = new Position(2, 0, 100, false);
+    Restore restore = Restore.NONE;
+
+    @Override
+    public boolean isActive() {
+      return isActive;
+    }
+
+    @Override
+    public long lastBackupMs() {
+      return lastBackupMs;
+    }
+
+    @Override
+    public Position position() {
+      return position;
+    }
+
+    @Override
+    public Restore restore() {
+      return restore;
+    }
+
+    @Override
+    public void confirmRestore() {
+      restore = Restore.NONE;
+    }
   }
 }

@@ -40,16 +40,31 @@ public record Pruning(List<BackupManifest> backups, int chunks, long logBytes) {
     for (BackupManifest backup : old) {
       repository.delete(backup);
     }
+    int chunks = deleteChunks(repository, lock, kept);
+    long logBytes = 0;
+    for (History history : repository.archive().histories()) {
+      logBytes += prune(repository.archive(), history, kept);
+    }
+    return new Pruning(old, chunks, logBytes);
+  }
+
+  /// Deletes only the chunks that belong to no backup, and returns their number.
+  ///
+  /// @param lock for a prune
+  /// @throws RepositoryException if a manifest is corrupt; nothing is deleted then
+  public static int deleteUnusedChunks(Repository repository, RepositoryLock lock)
+      throws IOException {
+    return deleteChunks(repository, lock, repository.backups());
+  }
+
+  private static int deleteChunks(
+      Repository repository, RepositoryLock lock, List<BackupManifest> kept) throws IOException {
     Set<Chunk> unused = new HashSet<>(repository.chunks().keySet());
     kept.forEach(backup -> unused.removeAll(backup.chunks()));
     for (List<Chunk> batch : Requests.batches(List.copyOf(unused))) {
       lock.holding(() -> Requests.runAll(batch, repository::delete));
     }
-    long logBytes = 0;
-    for (History history : repository.archive().histories()) {
-      logBytes += prune(repository.archive(), history, kept);
-    }
-    return new Pruning(old, unused.size(), logBytes);
+    return unused.size();
   }
 
   /// A history is of use from the oldest backup on that it has the last frame of. One without any

@@ -13,6 +13,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -95,19 +97,19 @@ public final class Repository {
     return ids.isEmpty() ? null : backup(ids.getLast());
   }
 
-  /// The time of the newest backup up to `lastMs`, rounded down to a second; 0 if there is none. It
-  /// reads only names, so a corrupt manifest does not matter.
-  public long newestTimeMs(long lastMs) throws IOException {
-    long newestMs = 0;
+  /// The time of each backup by its id, rounded down to a second, the oldest first. It reads only
+  /// names, so a corrupt manifest does not matter.
+  public SortedMap<String, Long> timesMs() throws IOException {
+    SortedMap<String, Long> times = new TreeMap<>();
     for (String id : store.list(BACKUPS).stream().filter(ID.asMatchPredicate()).toList()) {
       try {
         long timeMs = ID_TIME.parse(id.substring(0, id.indexOf('-')), Instant::from).toEpochMilli();
-        newestMs = timeMs <= lastMs ? timeMs : newestMs;
+        times.put(id, timeMs);
       } catch (DateTimeException _) {
         // No backup has that name.
       }
     }
-    return newestMs;
+    return times;
   }
 
   /// One backup.

@@ -64,7 +64,8 @@ public final class RepositoryLock implements Closeable {
     long nowMs = clock.wallMs();
     String name = "%s-%d-%08x".formatted(purpose.word(), nowMs, random.nextInt());
     RepositoryLock lock = new RepositoryLock(store, clock, LOCKS + "/" + name, nowMs);
-    store.put(lock.key, new byte[0]);
+    // A cancelled PUT could still arrive, and leave a lock that has no owner.
+    Requests.runUninterruptibly(lock.key, key -> store.put(key, new byte[0]));
     try {
       lock.requireNone(purpose == Purpose.BACKUP ? Purpose.PRUNE : Purpose.BACKUP);
       return lock;
@@ -101,11 +102,12 @@ public final class RepositoryLock implements Closeable {
     step.run();
   }
 
+  /// Also works on an interrupted thread, since a leftover lock blocks others until it is stale.
   @Override
   public void close() throws IOException {
     isClosed = true; // first, or one step after another could keep it waiting
     synchronized (this) {
-      store.delete(key);
+      Requests.runUninterruptibly(key, store::delete);
     }
   }
 

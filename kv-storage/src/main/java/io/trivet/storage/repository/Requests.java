@@ -5,10 +5,12 @@ import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Gatherers;
 
 /// Runs requests to a store in parallel. An archive gains an object every few seconds, so reading
@@ -50,6 +52,17 @@ final class Requests {
     for (Future<T> request : started) {
       await(request);
     }
+  }
+
+  /// Runs an action to its end even if the caller is interrupted, and keeps the interrupt status.
+  static <T> void runUninterruptibly(T item, Action<T> action) throws IOException {
+    FutureTask<T> request =
+        new FutureTask<>(() -> {
+          action.run(item);
+          return item;
+        });
+    CompletableFuture.runAsync(request, THREADS).join();
+    await(request);
   }
 
   /// Starts a request.
