@@ -3,11 +3,13 @@ package io.trivet.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.cluster.Cluster;
+import io.trivet.cli.node.SideBySide;
 import io.trivet.it.group.Patience;
 import io.trivet.it.process.Folder;
 import io.trivet.it.process.KvCall;
 import io.trivet.it.process.KvCommand;
 import io.trivet.it.wire.Wire;
+import io.trivet.raft.jraft.TestAuthority;
 import io.trivet.server.BackupPlace;
 import io.trivet.server.node.TestCluster;
 import io.trivet.storage.repository.BackupManifest;
@@ -81,10 +83,7 @@ final class ScheduledBackupTest {
   @Test
   void clusterServesEachShardOnlyOnceItIsRestored() throws IOException {
     startAll();
-    KvCommand created =
-        KvCall.run(
-            new Cluster(), "create", "--yes", "-a", PASSWORD, address(1), address(2), address(3));
-    assertThat(created.exitCode()).as(created.output()).isZero();
+    create();
     awaitBackup();
     Patience.until(
         () -> "the backup's time on a standby",
@@ -118,6 +117,103 @@ final class ScheduledBackupTest {
     start(3);
     awaitReply(nodes.port(1), "three", "GET", "a");
     Patience.until(() -> status().output(), () -> status().exitCode() == 0);
+  }
+
+  @Test
+  void emptiedGroupWaitsForAManualBackup() throws IOException {
+    startGroup();
+    awaitReply(nodes.port(1), "OK", "SET", "a", "real");
+    awaitBackup();
+    List.of(1, 2, 3).forEach(this::destroy);
+    List<BackupManifest> real = repository().backups();
+
+    startGroup();
+    awaitReply(nodes.port(1), "OK", "SET", "a", "longer than the old WAL".repeat(100_000));
+    assertSuspendedUntilAManualBackup(real);
+  }
+
+  @Test
+  void restoredNodeWithoutAnArchiveWaitsForAManualBackup() throws IOException {
+    String[] lines = directives("archive-log no", "backup-every 1");
+    nodes.startStandalone(1, lines);
+    awaitBackup();
+    destroy(1);
+    List<BackupManifest> real = repository().backups();
+
+    Tool.restore(place, KEY, key, "--dir", nodes.directory(1)).success();
+    nodes.startStandalone(1, lines);
+    backUp(folder.resolve("elsewhere"));
+    assertSuspendedUntilAManualBackup(real);
+  }
+
+  @Test
+  void clusterWithPeerTlsBacksUpOverItsTlsPorts() throws IOException {
+    TestAuthority authority = TestAuthority.named("ca");
+    authority.write(folder.resolve("ca.crt"));
+    authority.issue(TestCluster.HOST).write(folder, "node");
+    for (int node = 1; node <= 3; node++) {
+      nodes.start(
+          node,
+          directives(
+              "backup-every 1",
+              "group-promise-ms 3000",
+              "tls-cluster yes",
+              "tls-port " + (nodes.port(node) + TestCluster.TLS_OFFSET),
+              "tls-cert-file " + folder.resolve("node.crt"),
+              "tls-key-file " + folder.resolve("node.key"),
+              "tls-ca-cert-file " + folder.resolve("ca.crt")));
+    }
+    create();
+    int shardPort = nodes.port(2) + 2;
+    String overTls =
+        ".* laddr=\\S+:%d .*name=kv-backup .*".formatted(shardPort + TestCluster.TLS_OFFSET);
+    Patience.until(
+        () -> "a backup client on the TLS port of shard 2",
+        () -> call(shardPort, "CLIENT", "LIST").lines().anyMatch(line -> line.matches(overTls)));
+    assertThat(awaitBackup().shards()).hasSize(3);
+  }
+
+  private void assertSuspendedUntilAManualBackup(List<BackupManifest> real) throws IOException {
+    Patience.until(() -> "a hold", () -> !repository().store().list("holds").isEmpty());
+    assertThat(repository().backups()).isEqualTo(real);
+    backUp(place);
+    Patience.until(
+        () -> "a scheduled backup", () -> repository().backups().size() > real.size() + 1);
+  }
+
+  private void backUp(Path to) {
+    Tool.backup(to, KEY, key, "--from", address(1), "-a", PASSWORD).success();
+  }
+
+  private void startGroup() throws IOException {
+    StringBuilder members = new StringBuilder();
+    for (int node = 1; node <= 3; node++) {
+      members.append(
+          "group-member n%d %s %s %s:%d\n"
+              .formatted(
+                  node,
+                  node == 3 ? "voter" : "data",
+                  address(node),
+                  TestCluster.HOST,
+                  nodes.peerPort(node)));
+    }
+    SideBySide.require(
+        List.of(1, 2, 3),
+        node ->
+            nodes.startStandalone(
+                node,
+                directives(
+                    "node-id n" + node,
+                    "backup-every 1",
+                    "group-promise-ms 3000",
+                    members.toString())));
+  }
+
+  private void create() {
+    KvCommand created =
+        KvCall.run(
+            new Cluster(), "create", "--yes", "-a", PASSWORD, address(1), address(2), address(3));
+    assertThat(created.exitCode()).as(created.output()).isZero();
   }
 
   private void startAll() throws IOException {

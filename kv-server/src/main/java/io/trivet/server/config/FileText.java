@@ -44,7 +44,11 @@ public final class FileText {
 
   /// The text of a file in the PEM format, in which anything may surround the blocks, NULs too.
   public static String readPem(Path file) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
+    return pem(Files.readAllBytes(file), file);
+  }
+
+  /// The same for bytes that were already read, because a pipe can be read only once.
+  public static String pem(byte[] bytes, Path file) throws IOException {
     String raw = new String(bytes, StandardCharsets.ISO_8859_1);
     return raw.contains("-----BEGIN") ? raw : of(bytes, file.toString());
   }

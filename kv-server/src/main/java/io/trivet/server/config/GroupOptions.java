@@ -166,7 +166,7 @@ public final class GroupOptions {
               "Password of masteruser on the primary. Needed if requirepass or an ACL requires"
                   + " one; without it, such a failover can be requested only on the primary. It is"
                   + " sent in plain text unless that port uses TLS. If empty, a cluster node uses"
-                  + " its own requirepass, but with tls-replication only on a TLS port.");
+                  + " its own requirepass, but with peer TLS only on a TLS port.");
 
   public static final Option<String> SENTINEL_REQUIREPASS =
       text("sentinel-requirepass")

@@ -2,6 +2,7 @@ package io.trivet.server.config;
 
 import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.WritePolicy;
 import java.util.ArrayList;
@@ -157,11 +158,38 @@ public record GroupSettings(
     if (password.isEmpty()) {
       String own = config.get(SecurityOptions.REQUIREPASS);
       // With TLS between the nodes no password passes in plain text unless the operator says so.
-      boolean isSafe = isKnownByTlsPort(config) || !config.get(TlsOptions.TLS_REPLICATION);
+      boolean isSafe =
+          isKnownByTlsPort(config) || divertsFailoverToTls(config) || !requiresPeerTls(config);
       boolean isShared = config.get(ClusterOptions.CLUSTER_ENABLED) && isSafe;
       return isShared && !own.isEmpty() ? List.of(own) : List.of();
     }
     return name.isEmpty() ? List.of(password) : List.of(name, password);
+  }
+
+  /// Where a member asks for a failover, given the primary's announced address.
+  public static NodeAddress failoverAddress(Config config, NodeAddress primary) {
+    return divertsFailoverToTls(config)
+        ? primary.above(ClusterOptions.tlsDistance(config))
+        : primary;
+  }
+
+  /// Whether a failover request uses `tls-port` instead of `port`, to protect `requirepass`.
+  public static boolean divertsFailoverToTls(Config config) {
+    return hasBothClusterPorts(config)
+        && requiresPeerTls(config)
+        && config.get(GroupOptions.MASTERAUTH).isEmpty()
+        && !config.get(SecurityOptions.REQUIREPASS).isEmpty();
+  }
+
+  private static boolean requiresPeerTls(Config config) {
+    return config.get(TlsOptions.TLS_REPLICATION) || config.isTlsClusterEnforced();
+  }
+
+  /// Whether this is a cluster node with `port` and `tls-port`, which the others then have too.
+  public static boolean hasBothClusterPorts(Config config) {
+    return config.get(ClusterOptions.CLUSTER_ENABLED)
+        && config.get(NetworkOptions.PORT) != 0
+        && config.get(TlsOptions.TLS_PORT) != 0;
   }
 
   /// Whether the address at which clients are told to find this member speaks TLS. Those of the

@@ -39,6 +39,12 @@ public enum PeerProtection {
     return hosts.stream().allMatch(LOOPBACK.asMatchPredicate()) ? LOCAL : NONE;
   }
 
+  /// Whether the node has peers and is configured to use TLS with them, enforced yet or not.
+  public static boolean wantsTls(Config config) {
+    return hasPeers(config)
+        && (config.get(TlsOptions.TLS_REPLICATION) || config.get(TlsOptions.TLS_CLUSTER));
+  }
+
   /// Whether the node has a peer port.
   public static boolean hasPeers(Config config) {
     return !peerHosts(config).isEmpty();

@@ -71,7 +71,7 @@ final class AskedFailover implements FailoverControl {
     }
     Thread asking =
         threads.newThread(() -> {
-          String failure = ask(there);
+          String failure = ask(call.address().apply(there));
           if (failure != null) {
             LOG.warn(
                 "the primary did not confirm the failover primary={} reason={}", there, failure);

@@ -5,12 +5,15 @@ import java.io.IOException;
 import java.net.Socket;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// How a member has the primary hand over, as a client of it.
 ///
 /// @param requests what is said there; the answer to the last one counts
+/// @param address where to connect, given the primary's announced address
 /// @param securing puts TLS on the connection if that port speaks it
-public record FailoverCall(Supplier<List<List<String>>> requests, Securing securing) {
+public record FailoverCall(
+    Supplier<List<List<String>>> requests, UnaryOperator<NodeAddress> address, Securing securing) {
 
   /// What happens between connecting and the first request.
   @FunctionalInterface
@@ -21,6 +24,6 @@ public record FailoverCall(Supplier<List<List<String>>> requests, Securing secur
 
   /// One in plain text.
   static FailoverCall plain(List<List<String>> requests) {
-    return new FailoverCall(() -> requests, (socket, _) -> socket);
+    return new FailoverCall(() -> requests, UnaryOperator.identity(), (socket, _) -> socket);
   }
 }

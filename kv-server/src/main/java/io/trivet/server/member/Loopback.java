@@ -5,6 +5,7 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.DirectiveText;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.NetworkOptions;
+import io.trivet.server.config.PeerProtection;
 import io.trivet.server.config.SecretFiles;
 import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.config.TlsOptions;
@@ -20,16 +21,22 @@ import java.util.List;
 import java.util.ServiceLoader;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// How clients inside the process, the console and scheduled backups, reach a node or a member.
 public final class Loopback {
+  private static final Logger LOG = LoggerFactory.getLogger(Loopback.class);
+
   private Loopback() {}
 
   /// See [io.trivet.server.web.OwnNode#address].
   public static InetSocketAddress address(Config config) throws IOException {
-    int port =
-        config.get(
-            GroupSettings.isKnownByTlsPort(config) ? TlsOptions.TLS_PORT : NetworkOptions.PORT);
+    return address(config, GroupSettings.isKnownByTlsPort(config));
+  }
+
+  private static InetSocketAddress address(Config config, boolean isTls) throws IOException {
+    int port = config.get(isTls ? TlsOptions.TLS_PORT : NetworkOptions.PORT);
     List<InetSocketAddress> bound = Settings.peerAddresses(config, port);
     if (port == 0 || bound.isEmpty()) {
       throw new IOException(
@@ -45,13 +52,22 @@ public final class Loopback {
     return GroupSettings.isKnownByTlsPort(config) ? SocketTls.clientContext(config) : null;
   }
 
-  /// Takes a backup as `backup-user`.
+  /// Takes a backup as `backup-user`. Where peers use TLS, so does the backup if a port offers it.
   static BackupManifest backUp(Config config, ObjectStore store) throws IOException {
     Path file = SecretFiles.path(config.get(BackupOptions.BACKUP_PASSWORD_FILE));
+    boolean wantsTls = PeerProtection.wantsTls(config);
+    boolean isTls =
+        GroupSettings.isKnownByTlsPort(config)
+            || (wantsTls && GroupSettings.hasBothClusterPorts(config));
+    if (wantsTls && !isTls) {
+      LOG.warn(
+          "the scheduled backup connects to other nodes in plain text, although peers use TLS. Set"
+              + " tls-port, and in a group use it in group-member");
+    }
     var source =
         new BackupClient.Source(
-            address(config),
-            tls(config),
+            address(config, isTls),
+            isTls ? SocketTls.clientContext(config) : null,
             DirectiveText.unicode(config.get(BackupOptions.BACKUP_USER)),
             file == null ? config.get(SecurityOptions.REQUIREPASS) : SecretFiles.password(file),
             config.get(SecurityOptions.RENAME_COMMAND));

@@ -391,6 +391,7 @@ public final class MemberRun {
                 config.get(GroupOptions.NODE_ID))),
         new FailoverCall(
             () -> GroupSettings.failoverRequests(config),
+            primary -> GroupSettings.failoverAddress(config, primary),
             (plain, primary) -> SocketTls.toClientPort(config, plain, primary)),
         () -> ClusterOptions.failsOver(config),
         () -> config.get(GroupOptions.GROUP_AUTO_RESUME),

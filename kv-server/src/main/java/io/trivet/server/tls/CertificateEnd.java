@@ -19,7 +19,7 @@ public final class CertificateEnd {
     boolean isForClients =
         config.get(TlsOptions.TLS_PORT) != 0 || config.get(TlsOptions.CONSOLE_TLS);
     if (isBetweenNodes) {
-      TlsFiles files = TlsFiles.read(config);
+      TlsFiles files = TlsFiles.load(config);
       return Math.min(files.server().expiryMs(), files.client().expiryMs());
     }
     return isForClients ? TlsFiles.server(config).expiryMs() : 0;

@@ -24,14 +24,36 @@ final class CertificateNames {
   private final Set<String> hosts = new TreeSet<>();
   private final Set<String> shownAddresses = new TreeSet<>();
   private final Set<ByteBuffer> addresses = new HashSet<>();
+  private final boolean matchesWildcards;
 
-  private CertificateNames() {}
+  private CertificateNames(boolean matchesWildcards) {
+    this.matchesWildcards = matchesWildcards;
+  }
 
-  /// The names of a certificate.
+  /// The names of this node's own certificate.
   ///
   /// @throws CertificateParsingException if they are ill-formed
   static CertificateNames of(X509Certificate certificate) throws CertificateParsingException {
-    CertificateNames names = new CertificateNames();
+    return read(certificate, true);
+  }
+
+  /// The names of a peer's certificate. Its wildcards match only if this node presents one too, so
+  /// that one issued for another service cannot act as nodes that have exact names (ADR 0146).
+  static CertificateNames ofPeer(X509Certificate certificate, TlsFiles own)
+      throws CertificateParsingException {
+    return read(
+        certificate,
+        of(own.server().certificate()).hasWildcard()
+            || of(own.client().certificate()).hasWildcard());
+  }
+
+  private boolean hasWildcard() {
+    return hosts.stream().anyMatch(host -> host.startsWith("*."));
+  }
+
+  private static CertificateNames read(X509Certificate certificate, boolean matchesWildcards)
+      throws CertificateParsingException {
+    CertificateNames names = new CertificateNames(matchesWildcards);
     @Nullable Collection<List<?>> entries = certificate.getSubjectAlternativeNames();
     for (List<?> entry : entries == null ? List.<List<?>>of() : entries) {
       if (entry.get(1) instanceof String text) {
@@ -64,7 +86,8 @@ final class CertificateNames {
   private boolean hasWildcardFor(String host) {
     String name = host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
     int dot = name.indexOf('.');
-    return dot > 0
+    return matchesWildcards
+        && dot > 0
         && NetUtil.createByteArrayFromIpAddressString(name) == null
         && hosts.contains("*" + name.substring(dot));
   }
@@ -91,6 +114,10 @@ final class CertificateNames {
   public String toString() {
     Set<String> all = new TreeSet<>(hosts);
     all.addAll(shownAddresses);
-    return all.isEmpty() ? "none" : String.join(", ", all);
+    String note =
+        hasWildcard() && !matchesWildcards
+            ? " (a wildcard counts only if this node's certificate has one)"
+            : "";
+    return all.isEmpty() ? "none" : String.join(", ", all) + note;
   }
 }

@@ -17,7 +17,6 @@ import io.trivet.server.config.TlsOptions;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -74,8 +73,13 @@ public final class GroupTls implements PeerTls, AutoCloseable {
   private final Reloader<Contexts> contexts;
 
   /// What new connections are made with.
-  private record Contexts(SslContext server, SslContext client, List<Identity> identities)
-      implements Reloader.Context {}
+  private record Contexts(SslContext server, SslContext client, TlsFiles files)
+      implements Reloader.Context {
+    @Override
+    public List<Identity> identities() {
+      return List.of(files.server(), files.client());
+    }
+  }
 
   private GroupTls(
       Config config,
@@ -213,7 +217,7 @@ public final class GroupTls implements PeerTls, AutoCloseable {
     }
     try {
       return tls.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate shown
-          && CertificateNames.of(shown).areOf(member, members);
+          && CertificateNames.ofPeer(shown, contexts.current().files()).areOf(member, members);
     } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
       return false;
     }
@@ -252,8 +256,7 @@ public final class GroupTls implements PeerTls, AutoCloseable {
       requireOwn(files.client(), self, members);
     }
     warnOfOwn(files);
-    TrustManager trust =
-        checksNames ? new MemberTrust(files.authorities(), members) : files.authorities();
+    TrustManager trust = checksNames ? new MemberTrust(files, members) : files.authorities();
     try {
       return new Contexts(
           context(SslContextBuilder.forServer(files.server().key(), files.server().chain()), files)
@@ -266,7 +269,7 @@ public final class GroupTls implements PeerTls, AutoCloseable {
               // MemberTrust checks the host. The JDK would refuse any name with an underscore.
               .endpointIdentificationAlgorithm(null)
               .build(),
-          List.of(files.server(), files.client()));
+          files);
     } catch (SSLException e) {
       throw new IOException("tls-cert-file: " + e.getMessage(), e);
     }
@@ -297,16 +300,12 @@ public final class GroupTls implements PeerTls, AutoCloseable {
 
   /// The others may trust an authority that is not in this node's files yet, so this is no error.
   private static void warnOfOwn(TlsFiles files) {
-    try {
-      X509Certificate[] server = files.server().chain().toArray(X509Certificate[]::new);
-      files.authorities().checkServerTrusted(server, "UNKNOWN");
-      X509Certificate[] client = files.client().chain().toArray(X509Certificate[]::new);
-      files.authorities().checkClientTrusted(client, "UNKNOWN");
-    } catch (CertificateException e) {
+    String failure = files.validationFailure();
+    if (failure != null) {
       LOG.warn(
           "TLS certificate failed validation; peers may reject this node. Check the"
               + " certificate and CA files reason={}",
-          e.getMessage());
+          failure);
     }
   }
 }

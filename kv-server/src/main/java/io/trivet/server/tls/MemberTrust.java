@@ -17,19 +17,19 @@ import javax.net.ssl.X509ExtendedTrustManager;
 ///
 /// Threads: any.
 final class MemberTrust extends X509ExtendedTrustManager {
-  private final X509ExtendedTrustManager authorities;
+  private final TlsFiles files;
   private final TrustedNodes nodes;
 
-  MemberTrust(X509ExtendedTrustManager authorities, TrustedNodes nodes) {
-    this.authorities = authorities;
+  MemberTrust(TlsFiles files, TrustedNodes nodes) {
+    this.files = files;
     this.nodes = nodes;
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String keyKind, SSLEngine engine)
       throws CertificateException {
-    authorities.checkClientTrusted(chain, keyKind, engine);
-    CertificateNames names = CertificateNames.of(chain[0]);
+    files.authorities().checkClientTrusted(chain, keyKind, engine);
+    CertificateNames names = CertificateNames.ofPeer(chain[0], files);
     if (nodes.canGrow()
         && nodes.members().keySet().stream()
             .noneMatch(node -> names.hasId(node) || names.areOf(node, nodes))
@@ -52,8 +52,8 @@ final class MemberTrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String keyKind, SSLEngine engine)
       throws CertificateException {
-    authorities.checkServerTrusted(chain, keyKind, engine);
-    CertificateNames names = CertificateNames.of(chain[0]);
+    files.authorities().checkServerTrusted(chain, keyKind, engine);
+    CertificateNames names = CertificateNames.ofPeer(chain[0], files);
     if (engine.getPeerHost() == null) { // see GroupTls.connectingToAny
       requireAny(names);
       return;

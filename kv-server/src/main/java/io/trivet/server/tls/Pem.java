@@ -64,9 +64,11 @@ final class Pem {
 
   /// The JDK also reads binary DER, but finds a PEM block only at the start of a line.
   private static String certificateText(Path file) throws IOException {
-    String raw = Files.readString(file, StandardCharsets.ISO_8859_1);
-    boolean isDer = !raw.isEmpty() && raw.charAt(0) == Der.SEQUENCE;
-    return isDer ? raw : FileText.readPem(file).replace(UTF_8_MARK, "");
+    byte[] bytes = Files.readAllBytes(file);
+    boolean isDer = bytes.length > 0 && bytes[0] == Der.SEQUENCE;
+    return isDer
+        ? new String(bytes, StandardCharsets.ISO_8859_1)
+        : FileText.pem(bytes, file).replace(UTF_8_MARK, "");
   }
 
   /// The first private key of a file: PKCS #8, PKCS #1 or SEC 1, encrypted or not.

@@ -110,6 +110,9 @@ final class Reloader<T extends Reloader.Context> implements AutoCloseable {
   private synchronized void reload(boolean isAutomatic) throws BadValueException {
     List<String> versions = TlsFiles.versions(config);
     try {
+      if (isAutomatic) {
+        TlsFiles.checkRenewal(config);
+      }
       T next = loader.load();
       if (isAutomatic) {
         requireValidNow(next);

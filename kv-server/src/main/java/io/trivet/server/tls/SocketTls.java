@@ -88,21 +88,23 @@ public final class SocketTls {
 
   private static Socket toPeer(Config config, Socket plain, @Nullable NodeId node, NodeAddress peer)
       throws IOException {
-    SSLSocket secure = over(plain, peer, TlsFiles.readOrLast(config));
+    TlsFiles files = TlsFiles.readOrLast(config);
+    SSLSocket secure = over(plain, peer, files);
     secure.startHandshake();
     if (config.get(TlsOptions.TLS_REPLICATION)) {
       var shown = (X509Certificate) secure.getSession().getPeerCertificates()[0];
-      requireHost(shown, peer.host());
+      requireHost(shown, files, peer.host());
       if (node != null) {
-        requireOf(shown, node, peer.host());
+        requireOf(shown, files, node, peer.host());
       }
     }
     return secure;
   }
 
-  private static void requireHost(X509Certificate certificate, String host) throws IOException {
+  private static void requireHost(X509Certificate certificate, TlsFiles own, String host)
+      throws IOException {
     try {
-      CertificateNames names = CertificateNames.of(certificate);
+      CertificateNames names = CertificateNames.ofPeer(certificate, own);
       if (!names.hasHost(host)) {
         throw new IOException("its certificate is not of " + host + ", but of " + names);
       }
@@ -141,16 +143,16 @@ public final class SocketTls {
   /// @throws IOException if they would not, or a file cannot be used
   public static void requireOwn(Config config, NodeId self, String host) throws IOException {
     if (config.get(TlsOptions.TLS_REPLICATION)) {
-      TlsFiles files = TlsFiles.read(config);
-      requireOf(files.server().certificate(), self, host);
-      requireOf(files.client().certificate(), self, host);
+      TlsFiles files = TlsFiles.load(config);
+      requireOf(files.server().certificate(), files, self, host);
+      requireOf(files.client().certificate(), files, self, host);
     }
   }
 
-  private static void requireOf(X509Certificate certificate, NodeId node, String host)
+  private static void requireOf(X509Certificate certificate, TlsFiles own, NodeId node, String host)
       throws IOException {
     try {
-      CertificateNames names = CertificateNames.of(certificate);
+      CertificateNames names = CertificateNames.ofPeer(certificate, own);
       if (!names.areOf(node, host)) {
         throw new IOException(
             "the certificate's subject alternative names need %s and %s, and are %s"
@@ -164,13 +166,17 @@ public final class SocketTls {
   /// Secures a connection to another member's client port, and checks its name as clients do.
   public static Socket toClientPort(Config config, Socket plain, NodeAddress port)
       throws IOException {
-    if (!GroupSettings.isKnownByTlsPort(config)) {
+    boolean isAnnounced = GroupSettings.isKnownByTlsPort(config);
+    if (!isAnnounced && !GroupSettings.divertsFailoverToTls(config)) {
       return plain;
     }
     SSLSocket secure = over(plain, port, TlsFiles.readOrLast(config));
-    SSLParameters parameters = secure.getSSLParameters();
-    parameters.setEndpointIdentificationAlgorithm("HTTPS");
-    secure.setSSLParameters(parameters);
+    // Certificates for tls-cluster need not name a host (ADR 0147).
+    if (isAnnounced || config.get(TlsOptions.TLS_REPLICATION)) {
+      SSLParameters parameters = secure.getSSLParameters();
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+      secure.setSSLParameters(parameters);
+    }
     secure.startHandshake();
     return secure;
   }

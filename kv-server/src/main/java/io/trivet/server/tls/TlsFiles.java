@@ -3,6 +3,7 @@ package io.trivet.server.tls;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DirectiveText;
 import io.trivet.server.config.Option;
+import io.trivet.server.config.PeerProtection;
 import io.trivet.server.config.TlsOptions;
 import io.trivet.storage.disk.FileFailure;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,6 +25,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /// What the files hold that the configuration names.
 ///
@@ -56,6 +59,13 @@ record TlsFiles(
   ///
   /// @throws IOException if that does not do; the message begins with the name of an option
   static TlsFiles read(Config config) throws IOException {
+    TlsFiles files = load(config);
+    LAST.put(config.node(), files);
+    return files;
+  }
+
+  /// As [#read], for a check that does not put the files to use.
+  static TlsFiles load(Config config) throws IOException {
     Identity server = server(config);
     boolean hasOther = !config.get(TlsOptions.TLS_CLIENT_CERT_FILE).isEmpty();
     Identity client =
@@ -66,15 +76,53 @@ record TlsFiles(
                 TlsOptions.TLS_CLIENT_KEY_FILE,
                 TlsOptions.TLS_CLIENT_KEY_FILE_PASS)
             : server;
-    TlsFiles files = new TlsFiles(server, client, trust(config), protocols(config));
-    LAST.put(config.node(), files);
-    return files;
+    return new TlsFiles(server, client, trust(config), protocols(config));
   }
 
-  /// As [#read], but returns the last usable files during a renewal that is incomplete.
+  /// Checks files that have changed without a command from the operator. Without peer TLS the CA
+  /// files are only for clients, and say nothing about this node's certificate.
+  ///
+  /// @throws IOException if peers would reject them, but accept the files in use
+  static void checkRenewal(Config config) throws IOException {
+    if (hasValidPeerFiles(config)) {
+      load(config).requireValid();
+    }
+  }
+
+  private static boolean hasValidPeerFiles(Config config) {
+    TlsFiles last = LAST.get(config.node());
+    return last != null && PeerProtection.wantsTls(config) && last.validationFailure() == null;
+  }
+
+  private void requireValid() throws IOException {
+    String failure = validationFailure();
+    if (failure != null) {
+      throw new IOException(
+          "the certificate fails validation against this node's CA files: %s. Correct the files, or force them with CONFIG SET tls-cert-file"
+              .formatted(failure));
+    }
+  }
+
+  /// Why a peer with the same CA files would reject these certificates now; null if it would not.
+  @Nullable String validationFailure() {
+    try {
+      authorities.checkServerTrusted(server.chain().toArray(X509Certificate[]::new), "UNKNOWN");
+      authorities.checkClientTrusted(client.chain().toArray(X509Certificate[]::new), "UNKNOWN");
+      return null;
+    } catch (CertificateException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+
+  /// As [#read], but returns the last usable files during an incomplete or invalid renewal.
   static TlsFiles readOrLast(Config config) throws IOException {
     try {
-      return read(config);
+      TlsFiles files = load(config);
+      if (hasValidPeerFiles(config)) {
+        files.requireValid();
+      }
+      LAST.put(config.node(), files);
+      return files;
     } catch (IOException e) {
       TlsFiles last = LAST.get(config.node());
       if (last == null) {

@@ -447,6 +447,9 @@ final class ConfigLoaderTest {
     assertThat(GroupSettings.credentials(load(node + "masterauth x\n"))).containsExactly("x");
     assertThat(GroupSettings.credentials(load(node + "tls-replication yes\n"))).isEmpty();
     assertThat(GroupSettings.credentials(load("requirepass own\n"))).isEmpty();
+    Config enforced = load(node + "tls-cluster yes\n");
+    enforced.setTlsClusterEnforced(true);
+    assertThat(GroupSettings.credentials(enforced)).isEmpty();
     String renamed = "masteruser ops\nmasterauth x\nrename-command FAILOVER turn\n";
     assertThat(GroupSettings.failoverRequests(load(renamed)))
         .containsExactly(List.of("AUTH", "ops", "x"), List.of("turn"));

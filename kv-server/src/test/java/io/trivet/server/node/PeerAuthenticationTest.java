@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.jraft.KnownPeersFile;
+import io.trivet.raft.jraft.TestAuthority;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.server.cluster.Maps;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whole nodes whose passwords change while they must go on finding each other (ADR-0043).
 @Timeout(60)
@@ -91,26 +94,61 @@ final class PeerAuthenticationTest {
     awaitWrite(3, "kept");
   }
 
-  @Test
-  void withAPeerSecretThePasswordDoesNotAdmitANewNode() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"no", "yes"})
+  void withAPeerSecretNeitherPasswordNorCertificateAdmitsANewNode(String tls) throws Exception {
+    String common =
+        "requirepass first\ntls-replication " + tls + "\n" + certificates("n1", "n2", "n3", HOST);
     String secret =
         "peer-secret-file " + Files.writeString(folder.resolve("secret"), "s".repeat(32));
     String seed = "cluster-seeds " + nodes.getFirst().peer();
     for (int node : NODES) {
       cluster.mapFile(node).write(map);
-      cluster.start(node, "requirepass first", secret);
+      cluster.start(node, common, secret);
     }
     awaitWrite(3, "first");
-    cluster.start(3, "requirepass first"); // a known node, as during the rollout
+    cluster.start(3, common); // a known node, as during the rollout
     awaitWrite(3, "first");
 
     loseDisk(3);
-    cluster.start(3, "requirepass first", seed);
+    cluster.start(3, common, seed);
     RunningServer.await(() -> hasCounted(1, "first", "password"));
     assertThat(cluster.directory(3).resolve("map")).doesNotExist();
 
-    cluster.start(3, "requirepass first", seed, secret);
+    cluster.start(3, common, seed, secret);
     awaitWrite(3, "first");
+  }
+
+  @Test
+  void underTlsClusterAStandbyRequestsAFailoverOnTheTlsPort() throws Exception {
+    String files = certificates("unrelated");
+    for (int node : NODES) {
+      cluster.mapFile(node).write(map);
+      Files.createFile(cluster.directory(node).resolve("peers-tls"));
+      String port = "tls-port " + (cluster.port(node) + TestCluster.TLS_OFFSET);
+      cluster.start(node, "requirepass first", "tls-cluster yes", port, files);
+    }
+    awaitWrite(2, "first");
+    RunningServer.await(() -> askShard(2, "ROLE").startsWith("[slave"));
+    RunningServer.await(() -> askShard(2, "CLUSTER", "FAILOVER").equals("OK"));
+    RunningServer.await(() -> askShard(2, "ROLE").startsWith("[master"));
+  }
+
+  private String askShard(int node, String... words) {
+    try (RedisTalk client = new RedisTalk(new Socket(HOST, cluster.port(node) + 1))) {
+      client.ask("AUTH", "first");
+      return client.ask(words);
+    } catch (IOException closed) {
+      return "";
+    }
+  }
+
+  private String certificates(String... names) throws IOException {
+    TestAuthority authority = TestAuthority.named("ca");
+    authority.write(folder.resolve("ca.crt"));
+    authority.issue(names).write(folder, "node");
+    return "tls-cert-file %1$s/node.crt\ntls-key-file %1$s/node.key\ntls-ca-cert-file %1$s/ca.crt"
+        .formatted(folder);
   }
 
   /// No user is an administrator here, so peers prove all passwords together.

@@ -101,6 +101,24 @@ final class GroupTlsTest {
     assertThat(nodes.connect(outsider, peer).ask("hello")).isEqualTo(TlsNodes.END);
   }
 
+  @Test
+  void nodeWithExactNamesRefusesAWildcardInBothDirections() throws Exception {
+    String port = ":" + nodes.port() + "\n";
+    String members = nodes.members("n2", "b.kv.test").replace(HOST + port, "a.kv.test" + port);
+    InetSocketAddress peer = InetSocketAddress.createUnresolved("a.kv.test", nodes.port());
+    Node wildcard = nodes.node("n2", members, authority, authority.issue("*.kv.test"));
+    Node both =
+        nodes.node("n2", members, authority, authority.issue("n2", "b.kv.test", "*.kv.test"));
+    Node exact = nodes.node("n1", members, authority, authority.issue("n1", "a.kv.test"));
+
+    nodes.serve(exact);
+    assertThat(nodes.connect(wildcard, peer).ask("hello")).isEqualTo(TlsNodes.END);
+    assertThat(nodes.connect(both, peer).ask("hello")).isEqualTo("hello");
+    nodes.serve(wildcard);
+    assertThat(nodes.connect(exact, peer).ask("hello")).isEqualTo(TlsNodes.END);
+    assertThat(nodes.connect(both, peer).ask("hello")).isEqualTo("hello");
+  }
+
   /// The JDK spells out the zeroes of an address that it has looked up.
   @Test
   void memberAtAnIpv6AddressIsKnownHoweverThatIsWritten() throws Exception {

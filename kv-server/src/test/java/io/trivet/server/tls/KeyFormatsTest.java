@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +48,18 @@ final class KeyFormatsTest {
   @Test
   void readsTheEncryptionOfPkcs12() throws IOException {
     assertThat(load("ec-pkcs8-pkcs12", "ascii").chain()).hasSize(1);
+  }
+
+  @Test
+  @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void readsACertificateFromAPipe() throws Exception {
+    Path pipe = directory.resolve("pipe");
+    Path file = KEYS.resolve("ec.crt");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    Thread.ofPlatform()
+        .daemon()
+        .start(new FutureTask<>(() -> Files.write(pipe, Files.readAllBytes(file))));
+    assertThat(Pem.certificates(pipe)).isEqualTo(Pem.certificates(file));
   }
 
   @Test

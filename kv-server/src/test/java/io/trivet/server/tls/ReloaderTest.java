@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -35,10 +36,17 @@ final class ReloaderTest {
   void load() throws Exception {
     mount = directory.resolve("data");
     swap(authority.issue("first"));
+    open("no");
+  }
+
+  private void open(String peerTls) throws Exception {
     config =
         ConfigLoader.load(
             null,
             List.of(
+                "--cluster-enabled=yes",
+                "--node-id=n1",
+                "--tls-cluster=" + peerTls,
                 "--tls-cert-file=" + mount.resolve("node.crt"),
                 "--tls-key-file=" + mount.resolve("node.key"),
                 "--tls-ca-cert-file=" + mount.resolve("ca.crt")));
@@ -95,6 +103,37 @@ final class ReloaderTest {
     assertThat(lines.list.toString())
         .containsOnlyOnce("is not the key of")
         .containsOnlyOnce("valid only from");
+  }
+
+  @Test
+  void withPeerTlsAnUntrustedCertificateWaitsForItsAuthority() throws Exception {
+    reloader.close();
+    open("yes");
+    ServerEngines first = reloader.current();
+    TlsFiles files = TlsFiles.read(config);
+    TestAuthority other = TestAuthority.named("other");
+
+    swap(other.issue("renewed"));
+    assertThat(poll(40)).isSameAs(first);
+    assertThat(TlsFiles.readOrLast(config)).isSameAs(files);
+    other.write(mount.resolve("ca.crt"));
+    assertThat(poll(2)).isNotSameAs(first);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"no, true", "yes, false"})
+  void untrustedCertificateLoadsWithoutPeerTlsOrAfterAnother(String peerTls, boolean wasTrusted)
+      throws Exception {
+    TestAuthority other = TestAuthority.named("other");
+    swap((wasTrusted ? authority : other).issue("first"));
+    reloader.close();
+    open(peerTls);
+    ServerEngines first = reloader.current();
+    TlsFiles files = TlsFiles.read(config);
+
+    swap(other.issue("renewed"));
+    assertThat(poll(2)).isNotSameAs(first);
+    assertThat(TlsFiles.readOrLast(config)).isNotSameAs(files);
   }
 
   private ServerEngines poll(int times) {
