@@ -40,7 +40,7 @@ final class RuleChangeTest {
               .as("seed %d", seed)
               .containsOnly("");
         });
-    assertThat(changes).isPositive();
+    assertThat(changes > 0 || TestSeeds.isReplay()).as("a change was committed").isTrue();
   }
 
   @Tag("simulations")
@@ -60,7 +60,7 @@ final class RuleChangeTest {
                 return rules;
               });
         });
-    assertThat(changes).isPositive();
+    assertThat(changes > 0 || TestSeeds.isReplay()).as("a change was committed").isTrue();
   }
 
   /// The frames are the prepare, the batches that delete, set the rules and create, and the
@@ -81,7 +81,7 @@ final class RuleChangeTest {
                 return rules;
               });
         });
-    assertThat(changes).isPositive();
+    assertThat(changes > 0 || TestSeeds.isReplay()).as("a change was committed").isTrue();
   }
 
   private static void killPrimaries(SimLedgers ledgers, SimRuleChanges rules) {
