@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.trivet</groupId>
     <artifactId>trivet</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
   </parent>
 
   <artifactId>kv-storage</artifactId>
