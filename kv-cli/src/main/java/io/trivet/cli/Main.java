@@ -4,6 +4,7 @@ import io.trivet.cli.backup.Backup;
 import io.trivet.cli.backup.Restore;
 import io.trivet.cli.bench.Bench;
 import io.trivet.cli.cluster.Cluster;
+import io.trivet.cli.cluster.FinalizeUpgrade;
 import io.trivet.cli.cluster.Verify;
 import io.trivet.cli.doctor.Doctor;
 import io.trivet.cli.drill.Drill;
@@ -47,6 +48,7 @@ public final class Main {
           Doctor.class,
           Drill.class,
           Verify.class,
+          FinalizeUpgrade.class,
           Backup.class,
           Restore.class,
           Import.class,

@@ -55,6 +55,7 @@ final class GrammarTest {
           Map.entry("cluster wait", "[ADDRESS]"),
           Map.entry("doctor", "[ADDRESS]"),
           Map.entry("export", "DIR/out.rdb [--from ADDRESS]"),
+          Map.entry("finalize-upgrade", "[ADDRESS]"),
           Map.entry("group failover", "[ADDRESS]"),
           Map.entry("group recover", "[ADDRESS]"),
           Map.entry("group status", "[ADDRESS]"),

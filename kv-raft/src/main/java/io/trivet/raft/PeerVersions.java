@@ -41,6 +41,9 @@ public record PeerVersions(int oldest, int newest) {
   /// From this version on, no node can be rolled back to a release that ignores `tls-cluster`.
   public static final int WITH_TLS_CLUSTER = 4;
 
+  /// The newest version of the previous release. An upgrade stays at it until it is finalized.
+  public static final int PREVIOUS_RELEASE = 3;
+
   /// What two nodes settle on that share no version.
   public static final int NONE = 0;
 

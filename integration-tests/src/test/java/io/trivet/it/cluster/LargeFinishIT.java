@@ -3,7 +3,9 @@ package io.trivet.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.cli.cluster.FinalizeUpgrade;
 import io.trivet.it.group.Patience;
+import io.trivet.it.process.KvCall;
 import io.trivet.it.process.KvCommand;
 import io.trivet.it.process.NodeProcess;
 import io.trivet.it.wire.Wire;
@@ -105,11 +107,11 @@ final class LargeFinishIT {
 
     cluster.kill(1, 2, 3);
     cluster.command(_ -> NodeProcess.command(ProcessCluster.HEAP_MB));
-    ProcessCluster.FIRST_NODES.forEach(node -> cluster.launch(node, "max-peer-version 3"));
+    ProcessCluster.FIRST_NODES.forEach(node -> cluster.launch(node));
     assertReportedAsStuck();
 
-    cluster.kill(1, 2, 3);
-    cluster.start(1, 2, 3);
+    KvCommand finalized = KvCall.run(new FinalizeUpgrade(), cluster.address(1));
+    assertThat(finalized.exitCode()).as(finalized.output()).isZero();
     assertAppended(1);
     cluster.awaitWhole();
   }

@@ -2,8 +2,10 @@ package io.trivet.it.cluster;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.cli.cluster.Cluster;
+import io.trivet.cli.cluster.FinalizeUpgrade;
 import io.trivet.cli.doctor.Doctor;
 import io.trivet.it.group.Patience;
 import io.trivet.it.process.KvCall;
@@ -42,6 +44,7 @@ final class ReleasedUpgradeIT {
   private static final String PASSWORD = "upgrade-me";
   private static final List<Integer> NODES = List.of(1, 2, 3);
   private static final String WAIT = "--wait=240";
+  private static final String LARGE_VALUE = "0123456789".repeat(150_000);
   private static final JedisClientConfig LOGIN =
       DefaultJedisClientConfig.builder().password(PASSWORD).autoNegotiateProtocol(false).build();
 
@@ -78,7 +81,7 @@ final class ReleasedUpgradeIT {
             .contains("n1 has an open peer port");
         upgrade(node, () -> load.awaitMore(100));
       }
-      awaitNewestVersion();
+      finalizeUpgrade();
       load.awaitMore(100);
       assertThat(load.lost()).isEmpty();
 
@@ -106,11 +109,89 @@ final class ReleasedUpgradeIT {
         upgrade(node, () -> load.awaitMore(100));
         NODES.forEach(this::expectRequestsAcrossShards);
       }
-      awaitNewestVersion();
+      finalizeUpgrade();
       NODES.forEach(this::expectRequestsAcrossShards);
       grow();
       assertThat(load.lost()).isEmpty();
     }
+  }
+
+  @Test
+  void anUpgradeIsRolledBackRepeatedAndFinalizedUnderWrites() throws IOException {
+    create("b8b2bd16");
+    try (ClusterLoad load = new ClusterLoad(client(), "rollback")) {
+      Runnable writes = () -> load.awaitMore(100);
+      NODES.forEach(node -> upgrade(node, writes));
+      NODES.forEach(this::expectRequestsAcrossShards);
+      try (Jedis jedis = connect(1)) {
+        writeLargeValues(jedis);
+        jedis.configSet("finalize-upgrade-after", "0");
+        assertThatThrownBy(() -> jedis.aclSetUser("app", "-upgrade"))
+            .hasMessageContaining("kv finalize-upgrade");
+      }
+      assertThat(colocate().output()).contains("kv finalize-upgrade");
+      assertThat(check(1).output()).contains("in force: 3\n", "can be rolled back");
+
+      restart(3, false, writes);
+      assertThat(kv(new FinalizeUpgrade(), cluster.address(1)).output())
+          .contains("n3 is not upgraded");
+      cluster.kill(2); // the release must also replay this build's WAL
+      start(2, false, SHARD_PORTS);
+      succeed(check(1));
+      restart(1, false, writes);
+      until(1, ReleasedUpgradeIT::hasLargeValues);
+      NODES.forEach(this::expectRequestsAcrossShards);
+
+      NODES.forEach(node -> upgrade(node, writes));
+      finalizeUpgrade();
+      writes.run();
+      succeed(colocate());
+      writes.run();
+      until(1, ReleasedUpgradeIT::hasLargeValues);
+      assertThat(load.lost()).isEmpty();
+    }
+    cluster.kill(3);
+    start(3, false, SHARD_PORTS);
+    assertThat(cluster.process(3).endsWithin(60_000)).isTrue();
+    assertThat(cluster.log(3)).contains("has gone on to peer version 4");
+  }
+
+  @Test
+  void aSingleNodeIsRolledBack() throws IOException {
+    useRelease("b8b2bd16");
+    Files.writeString(passwordFile(), PASSWORD);
+    start(1, false, "cluster-enabled no");
+    until(1, jedis -> jedis.set("old", "1").equals("OK"));
+    cluster.kill(1);
+    start(1, true, "cluster-enabled no", "large-value-threshold 64kb");
+    until(1, jedis -> jedis.exists("old"));
+    try (Jedis jedis = connect(1)) {
+      writeLargeValues(jedis);
+    }
+    assertThat(cluster.process(1).terminate()).isZero();
+
+    start(1, false, "cluster-enabled no");
+    until(1, ReleasedUpgradeIT::hasLargeValues);
+  }
+
+  /// After finalization, the copy would be staged in format 4.
+  private static void writeLargeValues(Jedis jedis) {
+    jedis.set("{a}large", LARGE_VALUE);
+    assertThat(jedis.copy("{a}large", "{b}large", false)).isTrue();
+  }
+
+  private static boolean hasLargeValues(Jedis jedis) {
+    return LARGE_VALUE.equals(jedis.get("{a}large")) && LARGE_VALUE.equals(jedis.get("{b}large"));
+  }
+
+  private KvCommand colocate() {
+    return kv(new Cluster(), "colocate", cluster.address(1), "bull:*:");
+  }
+
+  private Jedis connect(int node) {
+    Jedis jedis = new Jedis(new HostAndPort(HOST, cluster.port(node)), LOGIN);
+    jedis.getConnection().setSoTimeout(30_000);
+    return jedis;
   }
 
   @Test
@@ -126,7 +207,7 @@ final class ReleasedUpgradeIT {
     create("b8b2bd16");
     try (ClusterLoad load = new ClusterLoad(client(), "upgrade")) {
       NODES.forEach(node -> upgrade(node, () -> load.awaitMore(100)));
-      awaitNewestVersion();
+      finalizeUpgrade();
       NODES.forEach(
           node -> until(node, jedis -> jedis.info("server").contains("peer_protection:tls")));
       NODES.forEach(this::expectRequestsAcrossShards);
@@ -144,8 +225,8 @@ final class ReleasedUpgradeIT {
     try (ClientProcess queue = new ClientProcess(program.toArray(String[]::new))) {
       awaitJobs(queue);
       NODES.forEach(node -> upgrade(node, () -> awaitJobs(queue)));
-      awaitNewestVersion();
-      succeed(kv(new Cluster(), "colocate", cluster.address(1), "bull:*:"));
+      finalizeUpgrade();
+      succeed(colocate());
       until(
           2,
           jedis ->
@@ -224,14 +305,13 @@ final class ReleasedUpgradeIT {
             cluster.address(3)));
   }
 
-  private void awaitNewestVersion() {
-    String newest = "in force: " + PeerVersions.KNOWN.newest() + "\n";
-    Patience.until(() -> check(1).output(), () -> check(1).output().contains(newest));
+  private void finalizeUpgrade() {
+    succeed(kv(new FinalizeUpgrade(), cluster.address(1)));
+    assertThat(check(1).output()).contains("in force: " + PeerVersions.KNOWN.newest() + "\n");
   }
 
   private void expectRequestsAcrossShards(int node) {
-    try (Jedis jedis = new Jedis(new HostAndPort(HOST, cluster.port(node)), LOGIN)) {
-      jedis.getConnection().setSoTimeout(30_000);
+    try (Jedis jedis = connect(node)) {
       jedis.sadd("{a}set", "x", "y");
       assertThat(jedis.rename("{a}set", "{b}set")).isEqualTo("OK");
       assertThat(jedis.sunionstore("{c}set", "{a}set", "{b}set")).isEqualTo(2);
@@ -268,11 +348,15 @@ final class ReleasedUpgradeIT {
   }
 
   private void upgrade(int node, Runnable whileStopped) {
+    restart(node, true, whileStopped);
+  }
+
+  private void restart(int node, boolean isNewer, Runnable whileStopped) {
     int other = node % NODES.size() + 1;
     succeed(check(other, "--node=n" + node, "--hand-over"));
     assertThat(cluster.process(node).terminate()).isZero();
     whileStopped.run();
-    start(node, true, SHARD_PORTS);
+    start(node, isNewer, SHARD_PORTS);
     succeed(check(other));
     NODES.forEach(this::expectForwarding);
   }

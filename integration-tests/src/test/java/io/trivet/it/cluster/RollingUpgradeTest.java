@@ -148,6 +148,7 @@ final class RollingUpgradeTest {
     List<String> command = NodeProcess.command(ProcessCluster.HEAP_MB);
     if (isNewer) {
       command.add("--group-lease-ms=400");
+      command.add("--finalize-upgrade-after=1");
     } else if (OLDER.isEmpty()) {
       command.add("--max-peer-version=1");
     } else {

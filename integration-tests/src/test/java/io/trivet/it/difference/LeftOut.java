@@ -74,6 +74,9 @@ final class LeftOut {
         "needs a script that another client runs; LongScriptTest has it",
         "script|kill function|kill");
     because("is a command of ours; VerifyTest has it", "verify");
+    because(
+        "is a command of ours; SingleNodeVersionTest has it",
+        "upgrade|finalize upgrade|help upgrade|status");
     because("is a command of ours; LiveDoctorTest has it", "metrics");
     because(
         "is a command of ours; NodeBackupTest has it",

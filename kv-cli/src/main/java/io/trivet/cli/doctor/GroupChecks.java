@@ -70,6 +70,13 @@ final class GroupChecks {
               "they differ: " + all,
               "Finish the upgrade, and remove max-peer-version: kv %s upgrade-check."
                   .formatted(view.keepers().isEmpty() ? "group" : "cluster")));
+    } else if (view.mapPeerVersion() == PeerVersions.PREVIOUS_RELEASE
+        && highest > PeerVersions.PREVIOUS_RELEASE) {
+      found.add(
+          Finding.advice(
+              "versions",
+              "the upgrade is not finalized, so it can be rolled back and some features are off",
+              "Run kv finalize-upgrade, or wait for finalize-upgrade-after."));
     } else if (up.size() == view.nodes().size() && view.peerVersion() < highest) {
       found.add(
           Finding.warning(

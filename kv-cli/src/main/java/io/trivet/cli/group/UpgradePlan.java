@@ -3,6 +3,7 @@ package io.trivet.cli.group;
 import io.trivet.cli.group.Overview.Part;
 import io.trivet.cli.node.Columns;
 import io.trivet.cli.node.JsonObject;
+import io.trivet.raft.PeerVersions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -154,6 +155,12 @@ record UpgradePlan(Overview view) {
       notes.add(caveat(null));
     }
     notes.add("peer version in force: " + inForce());
+    if (view.mapPeerVersion() == PeerVersions.PREVIOUS_RELEASE
+        && view.nodes().stream()
+            .allMatch(node -> node.peerVersions().newest() > view.mapPeerVersion())) {
+      notes.add(
+          "the upgrade can be rolled back until kv finalize-upgrade or finalize-upgrade-after");
+    }
     notes.add(order().stream().map(NodeView::id).collect(Collectors.joining(" ", "order: ", "\n")));
     return String.join("\n", notes);
   }

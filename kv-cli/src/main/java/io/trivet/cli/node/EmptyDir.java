@@ -2,6 +2,7 @@ package io.trivet.cli.node;
 
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.member.DataDirectory;
+import io.trivet.storage.member.FinalizedMark;
 import io.trivet.storage.member.UnfinishedRestore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +58,9 @@ public final class EmptyDir {
       requireOwn(made);
       DataDirectory.prepare(dir);
       content.makeIn(made);
+      if (DataDirectory.hasData(made)) {
+        FinalizedMark.writeTo(made); // a backup may have the newest formats
+      }
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
       RealDisk.deleteAt(made);
       throw e;

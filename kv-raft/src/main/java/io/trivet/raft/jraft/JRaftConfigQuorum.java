@@ -92,7 +92,7 @@ public final class JRaftConfigQuorum implements ConfigQuorum {
 
   @Override
   public int sharedPeerVersion(int agreed) {
-    return versions.shared(agreed);
+    return port.transport().greetings().permittedInGroup(agreed, versions.shared(agreed));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.trivet.raft.PeerVersions;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntBinaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +19,7 @@ public final class PeerGreetings {
   private final PeerVersions own;
   private final Map<NodeAddress, Integer> talked = new ConcurrentHashMap<>();
   private final AtomicReference<PeerVersions> lastRefused;
+  private volatile IntBinaryOperator groupLimit = (_, shared) -> shared;
 
   /// @param own that this node offers
   public PeerGreetings(PeerVersions own) {
@@ -28,6 +30,16 @@ public final class PeerGreetings {
   /// What this node offers.
   public PeerVersions own() {
     return own;
+  }
+
+  /// Sets the function behind [#permittedInGroup], before any group starts. It must not block.
+  public void limitGroups(IntBinaryOperator limit) {
+    groupLimit = limit;
+  }
+
+  /// The version that a group at `agreed` may activate if all its members offer `shared`.
+  public int permittedInGroup(int agreed, int shared) {
+    return Math.max(agreed, groupLimit.applyAsInt(agreed, shared));
   }
 
   /// The version of a connection whose other end knows these. If it is [PeerVersions#NONE] the

@@ -5,6 +5,15 @@ import java.util.Set;
 /// The rules that a node of peer version 2 can read. Such a node stops serving if the cluster map
 /// has any other, so others wait for version 3 (ADR-0050).
 final class OlderRules {
+  private static final Set<String> OF_VERSION_4 =
+      Set.of(
+          "backup|done",
+          "cluster|colocate",
+          "upgrade",
+          "upgrade|finalize",
+          "upgrade|help",
+          "upgrade|status");
+
   /// Its categories, commands and subcommands. Persistent: never change, never reuse.
   private static final String TEXT =
       """
@@ -64,6 +73,11 @@ final class OlderRules {
   private static final Set<String> NAMES = Set.of(TEXT.strip().split("\\s+", -1));
 
   private OlderRules() {}
+
+  /// Whether a rule names a command that nodes of peer version 3 do not know.
+  static boolean needsVersion4(String rule) {
+    return OF_VERSION_4.contains(rule.substring(1));
+  }
 
   /// Whether it can read `+NAME` or `-NAME`.
   static boolean includes(String commandRule) {

@@ -102,8 +102,11 @@ public final class Selector {
     return databases.rules();
   }
 
-  /// Its rules that a node of peer version 2 cannot read.
-  Stream<String> newerRules() {
+  /// Its rules that a node of an older peer version cannot read.
+  Stream<String> newerRules(int peerVersion) {
+    if (peerVersion > 2) {
+      return commandRules().stream().filter(OlderRules::needsVersion4);
+    }
     return Stream.concat(
         databaseRules().stream(),
         commandRules().stream().filter(rule -> !OlderRules.includes(rule)));

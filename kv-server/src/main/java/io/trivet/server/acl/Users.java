@@ -83,11 +83,11 @@ public final class Users {
     return Base64.getEncoder().encodeToString(RuleText.bytes(lines).array());
   }
 
-  /// The rules that a node of peer version 2 cannot read, each once.
-  public List<String> newerRules() {
+  /// The rules that a node of an older peer version cannot read, each once.
+  public List<String> newerRules(int peerVersion) {
     return all().stream()
         .flatMap(user -> user.selectors().stream())
-        .flatMap(Selector::newerRules)
+        .flatMap(selector -> selector.newerRules(peerVersion))
         .distinct()
         .toList();
   }

@@ -188,11 +188,12 @@ public final class MapUsers implements UserKeeper {
   /// An older node stops serving at a rule that it cannot read. A map that was created with such a
   /// rule has no older nodes left to protect.
   private void requireReadable(Users users, ClusterMap map) {
-    if (map.peerVersion() >= PeerVersions.WITH_RECOVERY
-        || (map.settings().containsKey(SETTING) && !access.defined().newerRules().isEmpty())) {
+    if (map.peerVersion() > PeerVersions.PREVIOUS_RELEASE
+        || (map.settings().containsKey(SETTING)
+            && !access.defined().newerRules(map.peerVersion()).isEmpty())) {
       return;
     }
-    List<String> newer = users.newerRules();
+    List<String> newer = users.newerRules(map.peerVersion());
     if (!newer.isEmpty()) {
       throw new CommandError(ErrorText.ACL_NEEDS_UPGRADE, newer.getFirst());
     }

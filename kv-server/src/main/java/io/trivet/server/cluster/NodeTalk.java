@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntBinaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +129,7 @@ public final class NodeTalk implements AutoCloseable {
     this.loop = transport.eventLoop();
     pulse.contacts(this::contact);
     repeat(0, TELL_MS, this::say);
-    repeat(0, TELL_MS, this::raisePeerVersion);
+
     repeat(0, NodeBeats.BEAT_MS, this::beat);
     repeat(0, PortWatch.EACH_MS, ports::look);
     table.listen(() -> loop.execute(this::follow));
@@ -179,6 +180,14 @@ public final class NodeTalk implements AutoCloseable {
           });
     }
     return quorum != null;
+  }
+
+  /// Proposes higher peer versions for the map from now on.
+  ///
+  /// @param limit given the active version and the one that all nodes offer, returns the highest
+  ///   that is allowed; must not block
+  public void raisePeerVersions(IntBinaryOperator limit) {
+    repeat(0, TELL_MS, () -> raisePeerVersion(limit));
   }
 
   /// Warns the other nodes of long pauses while `isLikely` holds, which is asked at each beat.
@@ -440,9 +449,8 @@ public final class NodeTalk implements AutoCloseable {
     say();
   }
 
-  /// A keeper has the map go on to the peer version that all nodes say they know now: one that is
-  /// away may come back with any.
-  private void raisePeerVersion() {
+  /// Needs all nodes, because one that is away may come back with any version.
+  private void raisePeerVersion(IntBinaryOperator limit) {
     ClusterMap map = table.facts().map();
     int shared = transport.greetings().own().newest();
     if (map == null || map.peerVersion() >= shared) {
@@ -454,8 +462,9 @@ public final class NodeTalk implements AutoCloseable {
         shared = Math.min(shared, link == null ? PeerVersions.NONE : link.settled());
       }
     }
-    if (shared > map.peerVersion()) {
-      boolean _ = proposeHere(map.nextWith(ClusterMap.PEER_VERSION, Integer.toString(shared)));
+    int permitted = limit.applyAsInt(map.peerVersion(), shared);
+    if (permitted > map.peerVersion()) {
+      propose(map.nextWith(ClusterMap.PEER_VERSION, Integer.toString(permitted)));
     }
   }
 

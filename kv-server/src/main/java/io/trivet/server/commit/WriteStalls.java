@@ -35,7 +35,7 @@ public final class WriteStalls {
         "a committed transaction cannot load its keys. The log says why; raise maxmemory if they do not fit"),
     OLD_PEERS(
         SHORT_SECONDS,
-        "a committed transaction needs a newer peer version. Finish the upgrade, or raise max-peer-version"),
+        "a committed transaction needs a newer peer version. Upgrade all nodes, remove max-peer-version and run kv finalize-upgrade"),
     LOAD(LONG_SECONDS, "a transaction waits for keys from disk or for memory. Check the disk"),
     SCRIPT(LONG_SECONDS, "a transaction waits for a long script or command. See SCRIPT KILL"),
     HOLD(LONG_SECONDS, "a transaction waits for a backup or a planned failover");

@@ -36,6 +36,7 @@ public final class ClusterWideOptions {
           ScriptOptions.BUSY_REPLY_THRESHOLD,
           GroupOptions.CONFIRMED_READS,
           GroupOptions.GROUP_AUTO_RESUME,
+          GroupOptions.FINALIZE_UPGRADE_AFTER,
           ClusterOptions.REPAIR_AFTER,
           ClusterOptions.FORWARD_ORDERING,
           ClusterOptions.ATOMIC_MULTI_KEY_COMMANDS,

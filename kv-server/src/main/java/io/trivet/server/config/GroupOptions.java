@@ -141,11 +141,20 @@ public final class GroupOptions {
       integer("max-peer-version", 0, PeerVersions.LAST)
           .byDefault(0)
           .means(
-              "Highest peer version that this node offers; 0 means the highest it supports. A"
-                  + " group or shard moves to a version as soon as its three members offer it, and"
-                  + " never back. Pin every node to the previous release's version to keep a"
-                  + " rollback possible. Below 3, peers do not authenticate each other by"
+              "Highest peer version that this node offers; 0 means the highest it supports. Set"
+                  + " it to 2 on every node to keep a rollback to Trivet 0.2 possible; a rollback to"
+                  + " 0.3 needs no setting. Below 3, peers do not authenticate each other by"
                   + " password.");
+
+  public static final Option<Integer> FINALIZE_UPGRADE_AFTER =
+      integer("finalize-upgrade-after", 0, Integer.MAX_VALUE)
+          .atRunTime()
+          .byDefault(86_400)
+          .means(
+              "Seconds for which all nodes must run a new version without interruption before the"
+                  + " upgrade is finalized, which activates its features and ends rollbacks. 0"
+                  + " waits for kv finalize-upgrade. It also applies to a single node. Use the same"
+                  + " value on all nodes.");
 
   public static final Option<String> MASTERUSER =
       text("masteruser")
@@ -208,6 +217,7 @@ public final class GroupOptions {
             GROUP_PROMISE_MS,
             GROUP_ELECTION_TIMEOUT_MS,
             MAX_PEER_VERSION,
+            FINALIZE_UPGRADE_AFTER,
             MASTERUSER,
             MASTERAUTH,
             SENTINEL_REQUIREPASS));

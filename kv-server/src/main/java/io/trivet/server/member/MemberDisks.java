@@ -27,6 +27,14 @@ public interface MemberDisks extends GroupDisks {
   /// See [CopyHealth.Data#setAside].
   void setAside() throws IOException;
 
+  /// Whether there is data, and no [#markFinalized]. Ask before the recovery, which creates files.
+  default boolean hasUnfinalizedData() {
+    return false;
+  }
+
+  /// Records that a single node may write the newest formats; durable on return.
+  default void markFinalized() throws IOException {}
+
   /// See [Storage#start].
   void start(Storage storage, LongSupplier committedSequence, BooleanSupplier mayWrite)
       throws IOException;

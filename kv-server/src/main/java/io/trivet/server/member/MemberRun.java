@@ -317,7 +317,7 @@ public final class MemberRun {
 
   private GroupAccess alone() throws IOException {
     if (data instanceof StoredData stored) {
-      stored.beginAlone(config);
+      stored.beginAlone(node, config);
       stored.start(() -> ownEpoch != null && !services.pause().holdsWrites(), live);
     }
     return plan.shard() == ClusterAccess.NO_SHARD ? new SingleNode() : new FormerMember();

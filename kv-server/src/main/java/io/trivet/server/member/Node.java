@@ -12,6 +12,7 @@ import io.trivet.server.session.ClientMemory;
 import io.trivet.server.tls.GroupTls;
 import io.trivet.server.view.ConversionControl;
 import io.trivet.server.view.StopControl;
+import io.trivet.server.view.UpgradeGate;
 import io.trivet.storage.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -48,6 +49,7 @@ public record Node(
     @Nullable GroupTls tls,
     Shares shares,
     Function<Config, ConversionControl> conversions,
+    UpgradeGate upgrade,
     StopControl stop,
     Consumer<Throwable> fail) {
 
@@ -82,6 +84,7 @@ public record Node(
         newTls,
         shares,
         conversions,
+        upgrade,
         stop,
         fail);
   }

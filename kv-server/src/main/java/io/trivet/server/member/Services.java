@@ -147,6 +147,7 @@ public final class Services implements AutoCloseable {
             backups,
             stops,
             node.conversions().apply(config),
+            node.upgrade(),
             group,
             cluster,
             node.runningShards(),

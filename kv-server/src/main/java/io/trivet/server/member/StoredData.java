@@ -1,12 +1,10 @@
 package io.trivet.server.member;
 
-import io.trivet.raft.PeerVersions;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.LocalCommit;
 import io.trivet.server.commit.ReleasePermit;
 import io.trivet.server.commit.WriteStalls;
 import io.trivet.server.config.Config;
-import io.trivet.server.config.GroupOptions;
 import io.trivet.server.execute.ColdLoadQueue;
 import io.trivet.server.execute.ColdLoader;
 import io.trivet.server.execute.LogRoom;
@@ -51,6 +49,8 @@ final class StoredData implements NodeData {
   private final WorkerPool workers;
   private final WriteStalls stalls;
   private final ScheduledExecutorService loop;
+  private final boolean hasOlderData;
+  private @Nullable SingleNodeUpgrade upgrade;
   private @Nullable Future<?> sampling;
   private @Nullable CopyUpkeep upkeep;
   private Shares.@Nullable Copy resizing;
@@ -62,7 +62,9 @@ final class StoredData implements NodeData {
       Storage storage,
       CommitWatermark watermark,
       NodeListener listener,
-      WorkerPool workers) {
+      WorkerPool workers,
+      boolean hasOlderData) {
+    this.hasOlderData = hasOlderData;
     this.clock = node.clock();
     this.shares = node.shares();
     this.disks = disks;
@@ -89,6 +91,7 @@ final class StoredData implements NodeData {
       throws IOException {
     Shares shares = node.shares();
     Shares.Share share = shares.share();
+    boolean hasOlderData = disks.hasUnfinalizedData();
     Storage opened = disks.recover(Settings.storage(config, share, shares.memory()), listener);
     StartLog.tell(config, opened.startReport());
     WorkerPool workers =
@@ -96,15 +99,13 @@ final class StoredData implements NodeData {
             .workers(ThreadCounts.ofMachine(share.copies()).workers(), opened::transaction);
     CommitWatermark watermark =
         new CommitWatermark(opened.startReport().committedSequence(), permit);
-    return new StoredData(node, disks, share, opened, watermark, listener, workers);
+    return new StoredData(node, disks, share, opened, watermark, listener, workers, hasOlderData);
   }
 
   /// Serves without a group: all that was recovered is committed, and from now on what this node's
   /// own log holds.
-  void beginAlone(Config config) throws IOException {
-    int peerVersion = GroupOptions.peerVersions(config).newest();
-    storage.keyspace().hasOlderPeers(peerVersion < PeerVersions.WITH_RECOVERY);
-    storage.keyspace().allowsFormat4(peerVersion >= PeerVersions.WITH_LARGE_REQUESTS);
+  void beginAlone(Node node, Config config) throws IOException {
+    upgrade = SingleNodeUpgrade.start(node, config, disks, storage.keyspace(), hasOlderData);
     storage.beginEpoch(storage.nextEpoch());
     watermark.advance(storage.log().writtenSequence());
     progress(new LocalCommit(watermark, () -> Settings.syncPolicy(config)));
@@ -239,6 +240,9 @@ final class StoredData implements NodeData {
 
   @Override
   public void close(boolean withCheckpoint) throws IOException {
+    if (upgrade != null) {
+      upgrade.close();
+    }
     if (sampling != null) {
       sampling.cancel(false);
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.node;
 
+import io.trivet.raft.PeerVersions;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.peer.PeerProtocol;
@@ -84,8 +85,18 @@ final class ClusterPeers implements AutoCloseable {
             protocols);
 
     peering = opened;
-    opened.follow(map, map.shardsOf(table.self()).size());
+    follow(map);
+    opened
+        .side()
+        .transport()
+        .greetings()
+        .limitGroups((_, shared) -> Math.min(shared, maxShardVersion()));
     return opened;
+  }
+
+  /// Shards follow the map, so that the whole cluster is finalized by one decision.
+  private int maxShardVersion() {
+    return Math.max(PeerVersions.PREVIOUS_RELEASE, node.upgrade().activeVersion());
   }
 
   /// See [NodeTalk#expectsPauses].
@@ -124,6 +135,7 @@ final class ClusterPeers implements AutoCloseable {
     RequestBudget budget = node.shares().requests().budget();
     begun.warnOfPauses(
         HeapPressure.ofProcess(node.clock()::monotonicNs, budget::usedBytes)::isHigh);
+    begun.raisePeerVersions(node.upgrade()::permit);
     open.side().talks().open(begun);
     talk = begun;
     if (!ClusterOptions.seeds(config).isEmpty()) {
@@ -155,6 +167,7 @@ final class ClusterPeers implements AutoCloseable {
 
   /// The node has stored a newer map.
   void follow(ClusterMap map) {
+    node.upgrade().follow(map.peerVersion());
     Objects.requireNonNull(peering).follow(map, map.shardsOf(table.self()).size());
   }
 

@@ -23,6 +23,7 @@ import io.trivet.server.config.SharedOptions;
 import io.trivet.server.config.TlsOptions;
 import io.trivet.server.member.Settings;
 import io.trivet.server.view.ConversionControl;
+import io.trivet.server.view.UpgradeGate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -44,11 +45,13 @@ final class Conversions implements ConversionControl {
 
   private final Config config;
   private final AccessControl access;
+  private final UpgradeGate upgrade;
 
   /// @param config of the member whose clients ask
-  Conversions(Config config, AccessControl access) {
+  Conversions(Config config, AccessControl access, UpgradeGate upgrade) {
     this.config = config.get(ClusterOptions.CLUSTER_ENABLED) ? config.node() : config;
     this.access = access;
+    this.upgrade = upgrade;
   }
 
   @Override
@@ -130,8 +133,11 @@ final class Conversions implements ConversionControl {
         Integer.toString(config.get(KeyspaceOptions.DATABASES)),
         (one, other) -> Integer.parseInt(one) > Integer.parseInt(other) ? one : other);
     settings.putAll(ConfiguredUsers.ofNewMap(access, self));
-    settings.put(
-        ClusterMap.PEER_VERSION, Integer.toString(GroupOptions.peerVersions(config).newest()));
+    int version =
+        upgrade.activeVersion() == PeerVersions.PREVIOUS_RELEASE
+            ? PeerVersions.PREVIOUS_RELEASE // a conversion does not finalize an upgrade
+            : GroupOptions.peerVersions(config).newest();
+    settings.put(ClusterMap.PEER_VERSION, Integer.toString(version));
     return settings;
   }
 

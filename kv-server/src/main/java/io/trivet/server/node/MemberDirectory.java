@@ -10,12 +10,14 @@ import io.trivet.server.failover.QuorumMember;
 import io.trivet.server.failover.StoredClones;
 import io.trivet.server.failover.StoredImages;
 import io.trivet.server.member.CopyUpkeep;
+import io.trivet.server.member.DataFiles;
 import io.trivet.server.member.MemberDisks;
 import io.trivet.storage.disk.DirectoryLockedException;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.member.AccessHistoryFile;
 import io.trivet.storage.member.CorruptCopy;
+import io.trivet.storage.member.FinalizedMark;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
 import io.trivet.storage.member.StorageOptions;
@@ -102,6 +104,16 @@ record MemberDirectory(
   public void start(Storage storage, LongSupplier committedSequence, BooleanSupplier mayWrite)
       throws IOException {
     storage.start(committedSequence, mayWrite, threads);
+  }
+
+  @Override
+  public boolean hasUnfinalizedData() {
+    return new DataFiles(path()).areThere() && !FinalizedMark.isIn(path());
+  }
+
+  @Override
+  public void markFinalized() throws IOException {
+    FinalizedMark.writeTo(path());
   }
 
   @Override

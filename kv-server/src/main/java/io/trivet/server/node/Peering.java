@@ -22,6 +22,7 @@ import io.trivet.server.member.Node;
 import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.tls.GroupTls;
 import io.trivet.server.tls.TrustedNodes;
+import io.trivet.server.view.UpgradeGate;
 import io.trivet.storage.platform.KernelFiles;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -162,6 +163,20 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
         .forEach(address -> lookUp(side, address));
   }
 
+  /// Follows the peer version of a standalone group, and lets the gate limit it. A new group begins
+  /// at the first version, and has no release to roll back to.
+  void followGroup(UpgradeGate gate) {
+    gate.follow(PeerVersions.FIRST);
+    side.watchPeerVersion(version -> {
+      agreedOn(version);
+      gate.follow(version);
+    });
+    side.transport()
+        .greetings()
+        .limitGroups((agreed, shared) ->
+            agreed == PeerVersions.FIRST ? shared : gate.permit(agreed, shared));
+  }
+
   /// See [io.trivet.raft.peer.PeerLocations#introduce].
   void introduce(Map<NodeId, NodeAddress> moved) {
     if (guard != null) {
@@ -175,7 +190,7 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
   }
 
   /// The whole cluster, or the standalone group, has committed this peer version.
-  void agreedOn(int peerVersion) {
+  private void agreedOn(int peerVersion) {
     if (guard != null) {
       guard.agreedOn(peerVersion);
     }

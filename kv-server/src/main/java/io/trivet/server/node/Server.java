@@ -44,6 +44,7 @@ import io.trivet.server.session.ClientMemory;
 import io.trivet.server.thread.ThreadRoots;
 import io.trivet.server.tls.ClientTls;
 import io.trivet.server.view.StopControl;
+import io.trivet.server.view.UpgradeGate;
 import io.trivet.server.web.OwnNode;
 import io.trivet.server.web.Site;
 import io.trivet.storage.member.UnfinishedRestore;
@@ -171,6 +172,7 @@ public final class Server {
     EventLoopGroup shared = transport.eventLoops(Settings.eventLoops(config), THREADS);
     loops = shared;
     VolatileClones clones = new VolatileClones();
+    UpgradeGate upgrade = new UpgradeGate(config, clock::monotonicNs);
     Node node =
         new Node(
             clock,
@@ -187,7 +189,8 @@ public final class Server {
             new RunningShards(),
             null,
             new Shares(config),
-            member -> new Conversions(member, access),
+            member -> new Conversions(member, access, upgrade),
+            upgrade,
             new Stops(),
             cause -> startThread("shutdown", () -> fail(cause)));
     if (config.get(ClusterOptions.CLUSTER_ENABLED)) {
@@ -241,7 +244,7 @@ public final class Server {
               group.members(),
               1,
               List.of(new InetSocketAddress(address.host(), address.port())));
-      peering.side().watchPeerVersion(peering::agreedOn);
+      peering.followGroup(node.upgrade());
     }
     Peering open = peering;
     HostedMember only =

@@ -164,6 +164,9 @@ public enum ErrorText {
   SORT_IN_CLUSTER(
       "ERR %s option of SORT denied in cluster mode when keys formed by the pattern may be in"
           + " different slots"),
+  CANNOT_FINALIZE(
+      "ERR cannot finalize the upgrade: all nodes must be reachable and upgraded, without"
+          + " max-peer-version. In a standalone group, ask the primary"),
   DATABASE_NEEDS_UPGRADE(
       "ERR %s is not allowed in cluster mode with a database other than 0 before peer version 3:"
           + " upgrade all nodes and remove max-peer-version"),
@@ -361,8 +364,8 @@ public enum ErrorText {
 
   // Streams
   NEEDS_PEER_VERSION(
-      "ERR %s needs peer version %s, which is not active yet: upgrade every node, and remove"
-          + " max-peer-version if it is set"),
+      "ERR %s needs peer version %s, which is not active yet: upgrade every node, remove"
+          + " max-peer-version if it is set, and run kv finalize-upgrade"),
   STREAM_NUMIDS("ERR Number of IDs must be a positive integer"),
   STREAM_NUMIDS_MISMATCH("ERR The `numids` parameter must match the number of arguments"),
   STREAM_NO_IDS("ERR IDS option is required"),
@@ -577,8 +580,8 @@ public enum ErrorText {
           + " information"),
   ACL_MAP_FULL("ERR the cluster's map has room for %s bytes of users"),
   ACL_NEEDS_UPGRADE(
-      "ERR older nodes cannot read the ACL rule '%s', so no user was changed: upgrade all nodes to"
-          + " peer version 3 first"),
+      "ERR older nodes cannot read the ACL rule '%s', so no user was changed: upgrade all nodes and"
+          + " run kv finalize-upgrade first"),
   ACL_TOO_LARGE(
       "OOM the users would take more than %s bytes of this node's heap: nothing was changed, delete"
           + " some users first"),

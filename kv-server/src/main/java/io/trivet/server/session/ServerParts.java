@@ -21,6 +21,7 @@ import io.trivet.server.view.Statistics;
 import io.trivet.server.view.StopControl;
 import io.trivet.server.view.StorageFacts;
 import io.trivet.server.view.TrafficFacts;
+import io.trivet.server.view.UpgradeGate;
 import io.trivet.storage.time.Clock;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ public record ServerParts(
     BackupControl backups,
     StopControl stops,
     ConversionControl conversions,
+    UpgradeGate upgrade,
     GroupAccess group,
     @Nullable ClusterAccess cluster,
     RunningShards runningShards,
@@ -72,6 +74,7 @@ public record ServerParts(
         server.backups(),
         server.stops(),
         server.conversions(),
+        server.upgrade(),
         server.group(),
         server.cluster(),
         server.runningShards(),

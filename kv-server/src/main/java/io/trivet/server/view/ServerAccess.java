@@ -65,6 +65,9 @@ public interface ServerAccess {
   /// The conversion into a cluster.
   ConversionControl conversions();
 
+  /// The finalization of an upgrade.
+  UpgradeGate upgrade();
+
   /// The replication group.
   GroupAccess group();
 

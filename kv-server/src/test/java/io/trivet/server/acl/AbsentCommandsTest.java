@@ -77,7 +77,9 @@ final class AbsentCommandsTest {
         user(
             "+@all -@admin -client|kill +select|0 +debug|sleep +psync alldbs"
                 + " -commandlog +client|capa (db=1 +@array +clusterscan|0)");
-    assertThat(Users.of(List.of(user)).newerRules())
+    assertThat(Users.of(List.of(user("+@all -commandlog -upgrade db=1"))).newerRules(3))
+        .containsExactly("-upgrade");
+    assertThat(Users.of(List.of(user)).newerRules(2))
         .containsExactly("-commandlog", "+client|capa", "db=1", "+@array", "+clusterscan|0");
   }
 

@@ -55,7 +55,7 @@ final class MapUsersTest {
   @Test
   void rulesThatOlderNodesCannotReadWaitForTheUpgrade() throws IOException {
     for (String rule : List.of("-commandlog", "-hotkeys", "db=1")) {
-      assertThat(client.ask("ACL", "SETUSER", "mine", rule)).contains(rule, "peer version 3");
+      assertThat(client.ask("ACL", "SETUSER", "mine", rule)).contains(rule, "kv finalize-upgrade");
     }
     assertThat(proposals).isEmpty();
     users.follow(map(2, Map.of(ClusterMap.PEER_VERSION, "3")));

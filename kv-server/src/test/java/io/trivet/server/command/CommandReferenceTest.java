@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -84,7 +83,7 @@ final class CommandReferenceTest {
     StringBuilder list = new StringBuilder();
     for (String group :
         specs.stream().map(s -> s.group().wireName()).distinct().sorted().toList()) {
-      list.append("\n### %s\n\n| command | what it does |\n|---|---|\n".formatted(group));
+      list.append("\n### %s\n\n| Syntax | Description |\n|---|---|\n".formatted(group));
       specs.stream()
           .filter(spec -> spec.group().wireName().equals(group))
           .forEach(spec -> list.append("| %s | %s |\n".formatted(shown(spec), spec.summary())));
@@ -93,6 +92,6 @@ final class CommandReferenceTest {
   }
 
   private static String shown(CommandSpec spec) {
-    return spec.name().replace('|', ' ').toUpperCase(Locale.ROOT);
+    return "`" + Syntax.of(spec).replace("|", "\\|") + "`";
   }
 }

@@ -29,6 +29,7 @@ import io.trivet.server.replication.LinkPort;
 import io.trivet.server.session.ClientMemory;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.view.StopControl;
+import io.trivet.server.view.UpgradeGate;
 import io.trivet.storage.disk.SimCrash;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -156,6 +157,7 @@ final class SimProcess implements StopControl {
         null,
         shares,
         member -> NodeParts.conversions(member, access),
+        new UpgradeGate(config, machine::monotonicNs),
         this,
         this::exit);
   }

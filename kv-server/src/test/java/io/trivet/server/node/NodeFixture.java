@@ -60,6 +60,7 @@ import io.trivet.server.view.BackupControl;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.Statistics;
+import io.trivet.server.view.UpgradeGate;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.keyspace.CollectionLimit;
 import io.trivet.storage.keyspace.Keyspace;
@@ -225,7 +226,8 @@ public final class NodeFixture implements AutoCloseable {
             saves,
             BackupControl.ABSENT,
             new FakeStops(),
-            new Conversions(config, users),
+            NodeParts.conversions(config, users),
+            new UpgradeGate(config, clock::monotonicNs),
             group,
             cluster,
             new RunningShards(),

@@ -3,6 +3,7 @@ package io.trivet.server.node;
 import io.trivet.server.acl.AccessControl;
 import io.trivet.server.config.Config;
 import io.trivet.server.view.ConversionControl;
+import io.trivet.server.view.UpgradeGate;
 
 /// Makes parts of a node for tests in other packages.
 public final class NodeParts {
@@ -10,6 +11,6 @@ public final class NodeParts {
 
   /// The conversions of the member that has this configuration.
   public static ConversionControl conversions(Config config, AccessControl access) {
-    return new Conversions(config, access);
+    return new Conversions(config, access, new UpgradeGate(config, () -> 0));
   }
 }

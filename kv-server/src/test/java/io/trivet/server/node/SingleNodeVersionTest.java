@@ -20,6 +20,31 @@ final class SingleNodeVersionTest {
     assertThat(addIdempotently()).matches("\\d+-0");
   }
 
+  @Test
+  void olderDataStaysPendingUntilTheTimeIsUpAndThenStaysFinal() throws IOException {
+    addIdempotently("max-peer-version 3");
+    try (RunningServer node = RunningServer.start(folder);
+        RedisTalk client = node.talk()) {
+      assertThat(client.ask("UPGRADE", "STATUS")).contains("pending");
+      client.ask("CONFIG", "SET", "finalize-upgrade-after", "1");
+      RunningServer.await(() -> client.ask("UPGRADE", "STATUS").contains("final"));
+    }
+    assertThat(upgradeStatus()).contains("final");
+  }
+
+  @Test
+  void aNewNodeIsFinalAlsoAfterARestart() throws IOException {
+    assertThat(upgradeStatus()).contains("final");
+    assertThat(upgradeStatus()).contains("final");
+  }
+
+  private String upgradeStatus() throws IOException {
+    try (RunningServer node = RunningServer.start(folder);
+        RedisTalk client = node.talk()) {
+      return client.ask("UPGRADE", "STATUS");
+    }
+  }
+
   private String addIdempotently(String... lines) throws IOException {
     try (RunningServer node = RunningServer.start(folder, lines);
         RedisTalk client = node.talk()) {

@@ -22,6 +22,7 @@ import io.trivet.server.script.Scripts;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.StorageFacts;
+import io.trivet.server.view.UpgradeGate;
 import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
@@ -79,6 +80,7 @@ public final class Signpost {
             unasked(),
             unasked(),
             unasked(),
+            new UpgradeGate(CONFIG, clock::monotonicNs),
             group,
             cluster,
             new RunningShards(),

@@ -66,7 +66,7 @@ final class ClusterRequests {
     if (words.size() > 1
         && SPLITS.contains(words.get(1).toUpperCase(Locale.ROOT))
         && session.server().group().peerVersion() < PeerVersions.WITH_LARGE_REQUESTS) {
-      Save.requirePersistence(session.server(), "splitting a shard below peer version 4");
+      Save.requirePersistence(session.server(), "splitting a shard before kv finalize-upgrade");
     }
     changes.submit(words, session.user().name(), reply -> answer.give(of(reply)));
     return null;

@@ -43,6 +43,7 @@ public final class ServerCommands {
         Sync.SYNC,
         Time.SPEC,
         Cluster.TRIMSLOTS,
+        Upgrade.SPEC,
         Verify.SPEC,
         Wait.WAIT,
         Wait.WAITAOF);
