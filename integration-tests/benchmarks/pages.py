@@ -5,7 +5,11 @@ from harness import ROOT, Failure, find, rows_of, table
 from sections import SECTIONS
 from topologies import COLUMNS
 
-PAGES = [ROOT / "docs/reference/benchmarks.md", ROOT / "docs/internals/performance.md"]
+PAGES = [
+    ROOT / "docs/reference/benchmarks.md",
+    ROOT / "docs/internals/benchmarking.md",
+    ROOT / "docs/internals/performance.md",
+]
 README = ROOT / "README.md"
 README_WORDS = 700
 BLOCK = re.compile(r"<!-- tables: (\S+) -->\n(.*?)<!-- end -->", re.S)
