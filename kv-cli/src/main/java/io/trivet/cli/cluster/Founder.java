@@ -9,6 +9,7 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MalformedMapException;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapText;
+import io.trivet.server.web.JoinClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,11 @@ record Founder(
       }
     }
     return new Founder(port, node(port, lines[0]), settings, map(port));
+  }
+
+  /// Whether it agrees now to a cluster that no operator has asked for.
+  boolean mayBootstrap() throws IOException {
+    return cluster(port, "SELF").text().lines().anyMatch(JoinClient.MAY_BOOTSTRAP::equals);
   }
 
   /// Gives it its first map.

@@ -27,7 +27,11 @@ record JoiningNode(LeaderClient cluster, ClientPort port, String offer) {
   ///
   /// @throws IOException if it does not answer or cannot join
   static JoiningNode check(LeaderClient cluster, ServerUrl address) throws IOException {
-    ClientPort port = address.port(clusterLogin(cluster));
+    return check(cluster, address.port(clusterLogin(cluster)));
+  }
+
+  /// The same for a port that has its login.
+  static JoiningNode check(LeaderClient cluster, ClientPort port) throws IOException {
     Founder node = Founder.ask(port);
     if (node.map() == null) {
       requireUsableAddresses(cluster, node);

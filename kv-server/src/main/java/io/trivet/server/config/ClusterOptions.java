@@ -8,6 +8,7 @@ import static io.trivet.server.config.OptionDraft.yesNo;
 import io.netty.util.NetUtil;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.map.MapNode;
+import io.trivet.raft.map.MapShard;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +29,7 @@ public final class ClusterOptions {
           .byDefault(false)
           .means(
               "Runs this node as part of a sharded cluster. It needs a node-id, and waits until"
-                  + " `kv cluster create` assigns its shards. They are served on the ports above"
+                  + " cluster-nodes or `kv cluster create` gives it shards. They are served on the ports above"
                   + " port (see shard-ports); port itself is the node port, which accepts any"
                   + " key.");
 
@@ -77,6 +78,18 @@ public final class ClusterOptions {
                   + " Without seeds it waits for `kv cluster create` or `add-node`. A node with a map"
                   + " asks them for the nodes it cannot reach, so if all nodes move at once, name"
                   + " the new address of at least one.");
+  private static final Option<List<String>> CLUSTER_NODES =
+      OptionDraft.words("cluster-nodes", MOST_SEEDS)
+          .refusing(
+              nodes -> !nodes.isEmpty() && !isNodeList(nodes),
+              "at least three different addresses, each HOST:PORT with the port of a node")
+          .byDefault(List.of())
+          .means(
+              "All nodes of the cluster, including this one, each as HOST:PORT with its port (its"
+                  + " tls-port if port is 0). They create a cluster once all of them answer and"
+                  + " are empty. If one is in a cluster, this node joins it and takes its share of"
+                  + " the copies; so does a removed node that is restarted. It logs in with"
+                  + " requirepass. Taking a node off the list does not remove it.");
   private static final Option<String> CLUSTER_ANNOUNCE_IP =
       text("cluster-announce-ip")
           .atRunTime()
@@ -188,6 +201,7 @@ public final class ClusterOptions {
             ZONE,
             CLUSTER_PORT,
             CLUSTER_SEEDS,
+            CLUSTER_NODES,
             CLUSTER_ANNOUNCE_IP,
             CLUSTER_ANNOUNCE_HOSTNAME,
             CLUSTER_PREFERRED_ENDPOINT_TYPE,
@@ -299,9 +313,29 @@ public final class ClusterOptions {
 
   /// The peer ports of the nodes that are asked for the map.
   public static List<NodeAddress> seeds(Config config) {
-    return config.get(CLUSTER_SEEDS).stream()
-        .map(seed -> Objects.requireNonNull(NodeAddress.parse(seed)))
-        .toList();
+    return addresses(config.get(CLUSTER_SEEDS));
+  }
+
+  /// The node ports in `cluster-nodes`; none if this node does not join automatically.
+  public static List<NodeAddress> nodes(Config config) {
+    return addresses(config.get(CLUSTER_NODES));
+  }
+
+  /// Notes `cluster-nodes` outside a cluster: each node would silently serve its own keys.
+  static void check(ConfigValues values, ConfigProblems problems) {
+    if (!values.get(CLUSTER_NODES).isEmpty() && !values.get(CLUSTER_ENABLED)) {
+      problems.add("cluster-nodes", "cluster-enabled yes is missing");
+    }
+  }
+
+  private static boolean isNodeList(List<String> words) {
+    long distinct =
+        words.stream().map(NodeAddress::parse).filter(Objects::nonNull).distinct().count();
+    return distinct == words.size() && distinct >= MapShard.MEMBERS;
+  }
+
+  private static List<NodeAddress> addresses(List<String> words) {
+    return words.stream().map(word -> Objects.requireNonNull(NodeAddress.parse(word))).toList();
   }
 
   /// The port for the other nodes.

@@ -6,6 +6,7 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapText;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.NodeTalk;
+import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
@@ -23,6 +24,7 @@ import io.trivet.server.view.ClusterChanges;
 import io.trivet.server.view.ClusterSettings;
 import io.trivet.server.view.MapAccess;
 import io.trivet.storage.member.DataDirectory;
+import io.trivet.server.web.JoinClient;
 import io.trivet.storage.member.VolatileClones;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -62,6 +64,8 @@ final class ClusterNode implements ServingPart, MapAccess {
   private final NodePort port;
   private final ShardMembers members;
   private final NodeControl control;
+  private final Config config;
+  private final AutoJoin autoJoin;
   private volatile boolean isLeaving;
 
   private ClusterNode(Node node, Config config, Health health, VolatileClones clones) {
@@ -81,6 +85,8 @@ final class ClusterNode implements ServingPart, MapAccess {
         new ShardMembers(node, config, table, health, port, clones, this::seenFrom, peers::tell);
     Joining joining = new Joining(node, config, table, addresses, maps);
     this.control = new NodeControl(node, config, table, members, keeper, joining);
+    this.config = config;
+    this.autoJoin = new AutoJoin(config, table, maps, health, node.clock());
   }
 
   /// Opens the node, with all its members if it has a map.
@@ -90,6 +96,7 @@ final class ClusterNode implements ServingPart, MapAccess {
   ///   is not available
   static ClusterNode open(Node node, Config config, Health health, VolatileClones clones)
       throws IOException {
+    MembershipFiles.setAsideIfRemoved(config.get(DurabilityOptions.DIR));
     ConversionStart.ofClusterNode(config);
     if (Files.isDirectory(config.get(DurabilityOptions.DIR))) {
       DataDirectory.prepare(config.get(DurabilityOptions.DIR)); // the map has password hashes
@@ -131,6 +138,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     } else {
       begin(map);
     }
+    autoJoin.start();
   }
 
   /// Takes its part in the cluster of a map.
@@ -187,7 +195,11 @@ final class ClusterNode implements ServingPart, MapAccess {
     if (table.facts().isCutOff(node.clock().monotonicNs())) {
       return "it cannot reach a majority of the nodes";
     }
-    return table.facts().map() == null ? "it has no map: " + maps.wayToMap() : "";
+    if (table.facts().map() != null) {
+      return "";
+    }
+    String obstacle = autoJoin.obstacle();
+    return "it has no map: " + (obstacle.isEmpty() ? maps.wayToMap() : obstacle);
   }
 
   @Override
@@ -216,6 +228,7 @@ final class ClusterNode implements ServingPart, MapAccess {
 
   @Override
   public void leave() {
+    autoJoin.close();
     maps.stopSeeking();
     synchronized (this) {
       isLeaving = true;
@@ -235,13 +248,17 @@ final class ClusterNode implements ServingPart, MapAccess {
   public void close(boolean withCheckpoint) throws IOException {
     port.close();
     members.close(withCheckpoint);
+    if (isRemoved() && !ClusterOptions.nodes(config).isEmpty()) {
+      MembershipFiles.markRemoved(config.get(DurabilityOptions.DIR));
+    }
   }
 
   @Override
   public String self() {
+    String consent = autoJoin.mayBootstrap() ? "\n" + JoinClient.MAY_BOOTSTRAP : "";
     return maps.wantedSettings().entrySet().stream()
         .map(setting -> "\n" + setting.getKey() + " " + setting.getValue())
-        .collect(Collectors.joining("", addresses.describe(), ""));
+        .collect(Collectors.joining("", addresses.describe(), consent));
   }
 
   @Override

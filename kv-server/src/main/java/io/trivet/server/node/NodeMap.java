@@ -70,6 +70,7 @@ final class NodeMap implements AutoCloseable {
   private boolean isLeaving;
 
   private volatile Map<NodeId, NodeAddress> movedNodes = Map.of();
+  private volatile List<NodeAddress> foundPeers = List.of();
 
   /// What the rest of the node does with maps.
   interface Listener {
@@ -155,12 +156,17 @@ final class NodeMap implements AutoCloseable {
     var _ = seeking.scheduleWithFixedDelay(RootTask.of(() -> ask(seeds)), 0, 1, TimeUnit.SECONDS);
   }
 
+  /// Has [#seek] also ask these peer ports, which `cluster-nodes` has led to.
+  void seekAt(List<NodeAddress> peers) {
+    foundPeers = peers;
+  }
+
   private void ask(Seeds seeds) {
     if (table.facts().map() != null) {
       seeking.shutdown();
       return;
     }
-    ClusterMap map = seeds.ask(formerPeers);
+    ClusterMap map = seeds.ask(foundPeers.isEmpty() ? formerPeers : foundPeers);
     String refusal = map == null ? null : adopt(map, seeds.moved());
     if (refusal != null) {
       LOG.warn("rejected a seed's cluster map reason={}", refusal);
@@ -169,6 +175,9 @@ final class NodeMap implements AutoCloseable {
 
   /// How a node without a map gets one, for an operator.
   String wayToMap() {
+    if (!ClusterOptions.nodes(config).isEmpty()) {
+      return "it asks its cluster-nodes";
+    }
     if (!formerPeers.isEmpty()) {
       return "it asks its former peers and its cluster-seeds; start another node of its cluster";
     }
