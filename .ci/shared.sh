@@ -5,6 +5,9 @@ cache=${XDG_CACHE_HOME:-~/.cache}/trivet
 # The releases from which the stage "upgrade" starts.
 releases=(b8b2bd16 e3ef2d31)
 
+# Where the stage "kubernetes" has helm, kubectl, etcd and the control plane.
+kubernetes=$cache/kubernetes-1.34
+
 fail() {
   echo "ci: $*" >&2
   exit 1

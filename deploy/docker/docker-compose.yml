@@ -16,6 +16,9 @@ x-trivet: &trivet
 x-addresses: &addresses
   KV_ADDRESS_MAP: 127.0.0.1:7000-7099=n1,127.0.0.1:7100-7199=n2,127.0.0.1:7200-7299=n3,127.0.0.1:7300-7399=n4
 
+# These nodes form the cluster, or join it. The list must name all of them.
+x-nodes: &nodes "--cluster-nodes n1:7000 n2:7100 n3:7200 ${TRIVET_MORE_NODES:-}"
+
 x-node: &node
   <<: *trivet
   environment: *addresses
@@ -51,6 +54,7 @@ services:
       - --port=7000
       - --shard-ports=16
       - --cluster-enabled=yes
+      - *nodes
       - --cluster-announce-ip=127.0.0.1
       - --protected-mode=no
       - --requirepass=${TRIVET_PASSWORD:-}
@@ -67,6 +71,7 @@ services:
       - --port=7100
       - --shard-ports=16
       - --cluster-enabled=yes
+      - *nodes
       - --cluster-announce-ip=127.0.0.1
       - --protected-mode=no
       - --requirepass=${TRIVET_PASSWORD:-}
@@ -83,6 +88,7 @@ services:
       - --port=7200
       - --shard-ports=16
       - --cluster-enabled=yes
+      - *nodes
       - --cluster-announce-ip=127.0.0.1
       - --protected-mode=no
       - --requirepass=${TRIVET_PASSWORD:-}
@@ -92,9 +98,7 @@ services:
     ports: ["127.0.0.1:7200-7216:7200-7216", "127.0.0.1:10200:9379"]
     volumes: ["n3:/data", "backups:/backups"]
 
-  # A fourth node, which runs with COMPOSE_PROFILES=n4 in .env. To have it join:
-  #   docker compose run --rm kv cluster add-node n4:7300 n1:7000
-  #   docker compose run --rm kv cluster rebalance n1:7000
+  # A fourth node, which runs with COMPOSE_PROFILES=n4 and TRIVET_MORE_NODES=n4:7300 in .env.
   n4:
     <<: *node
     profiles: [n4]
@@ -103,6 +107,7 @@ services:
       - --port=7300
       - --shard-ports=16
       - --cluster-enabled=yes
+      - *nodes
       - --cluster-announce-ip=127.0.0.1
       - --protected-mode=no
       - --requirepass=${TRIVET_PASSWORD:-}
@@ -111,14 +116,6 @@ services:
       - --archive-log=${TRIVET_ARCHIVE_LOG:-no}
     ports: ["127.0.0.1:7300-7316:7300-7316", "127.0.0.1:10300:9379"]
     volumes: ["n4:/data", "backups:/backups"]
-
-  # Forms the cluster and exits; it changes nothing if the cluster exists.
-  create:
-    <<: *tool
-    command: cluster create n1:7000 n2:7100 n3:7200 --yes
-    read_only: true
-    restart: on-failure
-    depends_on: [n1, n2, n3]
 
   # The kv command: docker compose run --rm kv cluster status n1:7000
   kv:

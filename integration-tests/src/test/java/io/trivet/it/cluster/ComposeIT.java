@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.it.group.Patience;
+import io.trivet.it.wire.Wire;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MalformedMapException;
+import io.trivet.raft.map.MapText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -62,10 +66,6 @@ final class ComposeIT {
   private static void up(ComposeProject project) {
     project.run("up", "--detach");
     awaitHealthy(project);
-    Patience.until(
-        () -> project.run("logs", "create"),
-        () ->
-            project.inspect("create", "{{.State.Status}} {{.State.ExitCode}}").equals("exited 0"));
   }
 
   private static void awaitHealthy(ComposeProject project) {
@@ -81,13 +81,10 @@ final class ComposeIT {
   /// The steps of docs/operate/docker.md. Clients on the host reach the new copy's shard port.
   private static void addFourthNode(ComposeProject project) {
     project.export("COMPOSE_PROFILES", "n4");
-    project.run("up", "--detach");
-    Patience.until(
-        () -> project.run("logs", "n4"), () -> project.run("logs", "n4").contains("protocol=resp"));
-    cluster(project, "add-node", "n4:7300", "n1:7000", "--yes");
-    cluster(project, "rebalance", "n1:7000", "--yes");
+    project.export("TRIVET_MORE_NODES", "n4:7300");
+    project.run("up", "--detach", "n4");
     awaitHealthy(project, "n4");
-
+    Patience.until(() -> project.run("logs", "n4"), ComposeIT::isRebalanced);
     Matcher copy =
         Pattern.compile("n4 127\\.0\\.0\\.1:(73(?!00)\\d\\d)")
             .matcher(cluster(project, "status", "n4:7300"));
@@ -96,6 +93,15 @@ final class ComposeIT {
         Jedis node = new Jedis("127.0.0.1", 7300)) {
       assertThat(shard.ping()).isEqualTo("PONG");
       assertThat(node.mget("a", "b", "c", "d")).containsExactly("a7200", "b7200", "c7200", "d7200");
+    }
+  }
+
+  private static boolean isRebalanced() throws IOException {
+    try (Wire node = Wire.connect(7300)) {
+      ClusterMap map = MapText.decode(node.call("CLUSTER", "MAP").text());
+      return map.operation() != null && map.isSettled();
+    } catch (MalformedMapException e) {
+      throw new IOException(e);
     }
   }
 

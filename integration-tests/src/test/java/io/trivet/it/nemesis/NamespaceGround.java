@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// Needs root, iproute2, iptables and nsenter. All is removed when it is closed, and when the JVM
 /// ends before; what a killed JVM left is removed by the next one.
-final class NamespaceGround implements Ground {
+public final class NamespaceGround implements Ground {
   private static final String PREFIX = "tv";
   private static final Path FOLDER = Path.of("/run/netns");
   private static final String NETWORK = "10.77.0.";
@@ -34,7 +34,7 @@ final class NamespaceGround implements Ground {
   /// Makes namespaces and links.
   ///
   /// @throws IllegalStateException naming what the nemesis needs, and the command that was refused
-  NamespaceGround(int members) {
+  public NamespaceGround(int members) {
     this.members = members;
     removeLeftovers();
     Runtime.getRuntime().addShutdownHook(atEnd);

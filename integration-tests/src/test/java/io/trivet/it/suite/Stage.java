@@ -19,6 +19,7 @@ public enum Stage {
   MATRIX,
   PACKAGES,
   DOCKER,
+  KUBERNETES,
   SYSTEMD,
   CLIENTS,
   BROWSER,
@@ -53,7 +54,7 @@ public enum Stage {
 
   /// Whether its test methods are long and share no setup, so that each is a unit.
   boolean splitsClasses() {
-    return List.of(MODEL, UPGRADE, NEMESIS, MATRIX).contains(this);
+    return List.of(MODEL, UPGRADE, NEMESIS, MATRIX, KUBERNETES).contains(this);
   }
 
   @Override

@@ -57,7 +57,8 @@ public final class Wire implements AutoCloseable {
     return connect(new Socket(), address, connectMs, patienceMs);
   }
 
-  private static Wire connect(
+  /// The same with a given socket, such as one for TLS.
+  public static Wire connect(
       Socket socket, InetSocketAddress address, int connectMs, int patienceMs) throws IOException {
     try {
       socket.connect(address, connectMs);
