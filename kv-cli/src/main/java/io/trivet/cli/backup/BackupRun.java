@@ -7,6 +7,7 @@ import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.image.ImageFile;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.Chunk;
+import io.trivet.storage.repository.LiveShard;
 import io.trivet.storage.repository.ObjectStore;
 import io.trivet.storage.repository.Repository;
 import io.trivet.storage.repository.RepositoryException;
@@ -223,7 +224,7 @@ public final class BackupRun {
     doneBytes = 0;
     totalBytes = 0;
     for (LiveShard shard : cut.shards()) {
-      totalBytes += shard.image().totalBytes() + shard.sequence() - shard.image().redoSequence();
+      totalBytes += shard.bytes();
     }
   }
 

@@ -5,6 +5,7 @@ import io.trivet.cli.node.SideBySide;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.key.Slot;
+import io.trivet.storage.repository.LiveShard;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,16 +47,13 @@ public final class Cut implements AutoCloseable {
     Cut cut = new Cut(primaries.map());
     try {
       for (Map.Entry<Integer, ClientPort> shard : primaries.ports().entrySet()) {
-        cut.shards.add(new LiveShard(shard.getKey(), shard.getValue(), pace));
+        cut.shards.add(new LiveShard(shard.getKey(), new BackupConnection(shard.getValue(), pace)));
       }
-      SideBySide.require(cut.shards, LiveShard::open);
+      LiveShard.openAll(cut.shards);
       if (digested != null) {
         cut.digest(pace, digested);
       }
-      if (cut.shards.size() > 1) {
-        SideBySide.require(cut.shards, LiveShard::hold);
-      }
-      SideBySide.require(cut.shards, LiveShard::cut);
+      LiveShard.cutAll(cut.shards);
       if (!cut.map.isEmpty()) {
         cut.requireAllSlots();
       }

@@ -8,6 +8,7 @@ import io.trivet.cli.node.Login;
 import io.trivet.cli.resp.ServerAddress;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.log.EpochTable;
+import io.trivet.storage.repository.LiveShard;
 import io.trivet.storage.time.SystemClock;
 import java.io.BufferedReader;
 import java.io.IOException;

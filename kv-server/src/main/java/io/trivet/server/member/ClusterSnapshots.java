@@ -10,6 +10,8 @@ import io.trivet.server.view.Snapshots;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.draft.CommittedDraft;
 import io.trivet.storage.member.DataDirectory;
+import io.trivet.storage.effect.SlotSpan;
+import io.trivet.storage.repository.LiveShard;
 import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.SnapshotMaker;
 import io.trivet.storage.snapshot.SnapshotSettings;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -116,29 +119,59 @@ final class ClusterSnapshots implements Snapshots.Source, AutoCloseable {
   private Map<Integer, List<Bytes>> fetch(List<ShardFacts> shards, BooleanSupplier isWanted)
       throws IOException {
     long keptFreeBytes = 2 * Settings.diskReserveBytes(config); // writes are refused at half of it
-    RemoteCopy.Guard guard =
+    ExportConnection.Guard guard =
         () -> {
           requireWanted(isWanted);
           requireFree(keptFreeBytes);
         };
-    List<RemoteCopy> copies =
+    List<LiveShard> copies =
         shards.stream()
             .map(shard ->
-                new RemoteCopy(shard, forwarding.connect(shard, node.loops().next()), guard))
+                new LiveShard(
+                    shard.number(),
+                    new ExportConnection(
+                        shard.number(), forwarding.connect(shard, node.loops().next()), guard)))
             .toList();
     try {
-      RemoteCopy.openAll(copies);
-      requireFree(keptFreeBytes + copies.stream().mapToLong(RemoteCopy::bytes).sum());
+      LiveShard.openAll(copies);
+      LiveShard.cutAll(copies);
+      for (int i = 0; i < copies.size(); i++) {
+        requireSlots(copies.get(i), shards.get(i));
+      }
+      requireFree(keptFreeBytes + copies.stream().mapToLong(LiveShard::bytes).sum());
       Map<Integer, List<Bytes>> records = new HashMap<>();
-      for (RemoteCopy copy : copies) {
+      for (LiveShard copy : copies) {
         try (copy;
-            Snapshot snapshot = copy.fetch(directory(copy.number()), settings())) {
+            Snapshot snapshot = download(copy)) {
           records.put(copy.number(), snapshot.transactionRecords());
         }
       }
       return records;
     } finally {
-      copies.forEach(RemoteCopy::close);
+      for (LiveShard copy : copies) {
+        copy.close();
+      }
+    }
+  }
+
+  private static void requireSlots(LiveShard copy, ShardFacts shard) throws IOException {
+    SlotSpan slots = new SlotSpan(shard.range().first(), shard.range().last() + 1);
+    copy.assumeSlots(slots);
+    if (!slots.equals(copy.slots())) {
+      throw new IOException("shard %d is being split. Try again".formatted(shard.number()));
+    }
+  }
+
+  private Snapshot download(LiveShard copy) throws IOException {
+    Path directory = directory(copy.number());
+    Path files = Files.createDirectories(SnapshotMaker.imageFolder(directory));
+    for (int i = 0; i < copy.image().files().size(); i++) {
+      Files.copy(copy.file(i), files.resolve(copy.image().files().get(i).name()));
+    }
+    try (SnapshotMaker maker = SnapshotMaker.begin(directory, copy.image(), settings())) {
+      maker.replay("the WAL of shard " + copy.number(), copy.frames(), (_, _) -> true);
+      maker.keepOnly(Objects.requireNonNull(copy.slots()));
+      return maker.finish();
     }
   }
 

@@ -2,7 +2,6 @@ package io.trivet.server.rdb;
 
 import io.trivet.server.view.Snapshots;
 import io.trivet.storage.key.StoredKeys;
-import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.SnapshotKey;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -86,7 +85,7 @@ public final class RdbFile {
   private void write(OutputStream target, int version, Map<Integer, Size> sizes, Runnable onKey)
       throws IOException {
     SortedMap<Bytes, Bytes> libraries = new TreeMap<>();
-    snapshots.forEach(snapshot -> addLibraries(snapshot, libraries));
+    snapshots.forEach(snapshot -> snapshot.addLibrariesTo(libraries));
     RdbWriter out = RdbWriter.into(target);
     try {
       header(version, out);
@@ -104,18 +103,6 @@ public final class RdbFile {
       throw e.getCause();
     }
     target.flush();
-  }
-
-  private static void addLibraries(Snapshot snapshot, Map<Bytes, Bytes> all) throws IOException {
-    for (Map.Entry<Bytes, Bytes> each : snapshot.libraries().entrySet()) {
-      Bytes other = all.put(each.getKey(), each.getValue());
-      if (other != null && !other.equals(each.getValue())) {
-        throw new IOException(
-            "the shards have different code for the library '%s': FUNCTION LOAD REPLACE on a"
-                    .formatted(each.getKey())
-                + " node port makes them agree");
-      }
-    }
   }
 
   private static String release(int version) {

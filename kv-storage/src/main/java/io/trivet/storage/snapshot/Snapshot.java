@@ -129,17 +129,24 @@ public final class Snapshot implements AutoCloseable {
   public static SortedMap<Bytes, Bytes> libraries(List<Snapshot> snapshots) throws IOException {
     SortedMap<Bytes, Bytes> all = new TreeMap<>();
     for (Snapshot snapshot : snapshots) {
-      for (Map.Entry<Bytes, Bytes> each : snapshot.libraries().entrySet()) {
-        Bytes other = all.put(each.getKey(), each.getValue());
-        if (other != null && !other.equals(each.getValue())) {
-          throw new IOException(
-              "the shards have different code for the library '%s': FUNCTION LOAD REPLACE on a"
-                      .formatted(each.getKey())
-                  + " node port makes them agree");
-        }
-      }
+      snapshot.addLibrariesTo(all);
     }
     return all;
+  }
+
+  /// Adds the libraries to those of other snapshots.
+  ///
+  /// @throws IOException also if one of them has different code under the same name
+  public void addLibrariesTo(Map<Bytes, Bytes> all) throws IOException {
+    for (Map.Entry<Bytes, Bytes> each : libraries().entrySet()) {
+      Bytes other = all.put(each.getKey(), each.getValue());
+      if (other != null && !other.equals(each.getValue())) {
+        throw new IOException(
+            "the shards have different code for the library '%s': FUNCTION LOAD REPLACE on a"
+                    .formatted(each.getKey())
+                + " node port makes them agree");
+      }
+    }
   }
 
   /// The values of the [TransactionRecords], in no particular order. Both halves of a split have
