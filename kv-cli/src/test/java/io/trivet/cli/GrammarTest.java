@@ -48,6 +48,7 @@ final class GrammarTest {
           Map.entry("cluster remove-node", "[ADDRESS] n1"),
           Map.entry("cluster replace-node", "[ADDRESS] n1 ADDRESS"),
           Map.entry("cluster reshard", "[ADDRESS] --shards 4"),
+          Map.entry("cluster restore", "DIR [ADDRESS] ADDRESS"),
           Map.entry("cluster set-copies", "[ADDRESS] 3"),
           Map.entry("cluster status", "[ADDRESS]"),
           Map.entry("cluster transactions", "[ADDRESS]"),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.backup.Backup;
 import io.trivet.cli.backup.Restore;
+import io.trivet.cli.cluster.Cluster;
 import io.trivet.cli.doctor.Doctor;
 import io.trivet.cli.export.Export;
 import io.trivet.cli.importing.Import;
@@ -13,14 +14,18 @@ import java.io.StringWriter;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/// `kv backup`, `kv restore`, `kv export`, `kv import` or `kv doctor`, run to its end without a
-/// process of its own.
+/// `kv backup`, `kv cluster`, `kv restore`, `kv export`, `kv import` or `kv doctor`, run to its end
+/// without a process of its own.
 ///
 /// @param output all it printed
 record Tool(int exitCode, String output) {
 
   static Tool backup(Object... words) {
     return run(new Backup(), words);
+  }
+
+  static Tool cluster(Object... words) {
+    return run(new Cluster(), words);
   }
 
   /// The page of `kv doctor`.

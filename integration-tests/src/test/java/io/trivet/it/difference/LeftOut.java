@@ -98,6 +98,9 @@ final class LeftOut {
     because(
         "is a command of ours; ConversionTest has it",
         "cluster|conversion cluster|prepare-conversion cluster|cancel-conversion");
+    because(
+        "is a command of ours; ClusterRestoreTest has it",
+        "cluster|restore-begin cluster|restore-commit cluster|restore-status cluster|restore-write");
     because("is a command of ours; ClusterEventsTest has it", "pubsub|event");
     because("is a command of ours; ClusterWideCommandsTest has it", "pubsub|subscribers");
     because("answers with the server's own sentences", "xgroup|help xinfo|help");

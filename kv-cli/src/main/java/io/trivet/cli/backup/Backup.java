@@ -34,7 +34,7 @@ import picocli.CommandLine.TypeConversionException;
       "Data that the repository already has is not copied again."
     })
 public final class Backup implements Callable<Integer> {
-  static final String PLACE = "Backup repository: a directory, or s3://BUCKET/PREFIX.";
+  public static final String PLACE = "Backup repository: a directory, or s3://BUCKET/PREFIX.";
 
   @Spec private @Nullable CommandSpec spec;
 

@@ -44,7 +44,7 @@ final class FolderRestore {
     }
     if (map != null && map.nodes().stream().noneMatch(each -> each.id().text().equals(node))) {
       throw new IOException(
-          "the backup is of a cluster: restore each of its nodes, with --node and one of "
+          "the backup is of a cluster: use kv cluster restore, or restore each of its nodes, with --node and one of "
               + names(map));
     }
     EmptyDir target = EmptyDir.at(dir, "restore");
@@ -85,6 +85,7 @@ final class FolderRestore {
   /// A shard goes to its preferred primary, which bootstraps the group and resyncs the other
   /// copies. They are told to wait for that, unless the shard was never written.
   private void unpackNode(ClusterMap map, NodeId node, Path folder) throws IOException {
+    List<Integer> written = RestoredMap.writtenShards(plan);
     for (ShardCopy shard : plan.shards()) {
       Path own = folder.resolve("shard-" + shard.number());
       List<MapShard> listed =
@@ -92,20 +93,14 @@ final class FolderRestore {
       if (listed.stream().anyMatch(each -> each.preferred().equals(node))) {
         DataDirectory.prepare(own);
         unpack(shard, own);
-      } else if (listed.stream().anyMatch(each -> each.isCopy(node)) && isWritten(shard)) {
+      } else if (listed.stream().anyMatch(each -> each.isCopy(node))
+          && written.contains(shard.number())) {
         DataDirectory.prepare(own);
         SecondCopy.make(own);
         RestoredCopy.mark(own);
       }
     }
-    List<Integer> written =
-        plan.shards().stream().filter(this::isWritten).map(ShardCopy::number).toList();
     new MapFile(folder.resolve("map")).write(RestoredShards.add(map, written));
-  }
-
-  private boolean isWritten(ShardCopy shard) {
-    return plan.backup().shards().stream()
-        .noneMatch(each -> each.number() == shard.number() && each.sequence() == 0);
   }
 
   private void unpack(ShardCopy shard, Path folder) throws IOException {

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -84,12 +85,7 @@ public final class MomentOptions {
   /// What makes the moment in a folder or at `s3://BUCKET/PREFIX`.
   public RestorePlan choose(String place) throws IOException {
     Moment moment = moment();
-    return RestorePlan.choose(
-        new Repository(key.open(place)),
-        moment,
-        backup,
-        histories,
-        keepsPartial ? RestorePlan.Partial.KEEP : RestorePlan.Partial.OMIT);
+    return plan(new Repository(key.open(place)), moment);
   }
 
   /// The same for a command that does not print the plan.
@@ -101,10 +97,46 @@ public final class MomentOptions {
     return plan;
   }
 
+  /// Like [#choose(String)], but replays all archived WAL, if there is any, unless an option names
+  /// a backup or a recovery point.
+  public RestorePlan chooseLatestByDefault(String place) throws IOException {
+    if (backup != null || !(moment() instanceof Moment.OfBackup)) {
+      return choose(place);
+    }
+    Repository repository = new Repository(key.open(place));
+    RestorePlan newest = plan(repository, new Moment.OfBackup());
+    try {
+      return repository.archive().histories().isEmpty()
+          ? newest
+          : plan(repository, new Moment.Latest());
+    } catch (IOException e) {
+      throw new IOException(
+          "%s\nTo restore the newest backup without the archived WAL, add --backup %s"
+              .formatted(FileFailure.text(e), newest.backup().id()),
+          e);
+    }
+  }
+
+  private RestorePlan plan(Repository repository, Moment moment) throws IOException {
+    return RestorePlan.choose(
+        repository,
+        moment,
+        backup,
+        histories,
+        keepsPartial ? RestorePlan.Partial.KEEP : RestorePlan.Partial.OMIT);
+  }
+
+  /// A text that is equal for equal options.
+  public String selection() {
+    return "%s %s %s %s".formatted(moment(), backup, new TreeSet<>(histories), keepsPartial);
+  }
+
   /// Describes a plan, with a warning if no recovery point was given and the archive has newer WAL.
-  String describe(RestorePlan plan, String place) {
+  public String describe(RestorePlan plan, String place) {
     return Words.plan(plan)
-        + (moment() instanceof Moment.OfBackup ? archiveWarning(plan.backup(), place) : "");
+        + (moment() instanceof Moment.OfBackup && plan.histories().isEmpty()
+            ? archiveWarning(plan.backup(), place)
+            : "");
   }
 
   /// An unreadable archive must not prevent the restore of a backup.

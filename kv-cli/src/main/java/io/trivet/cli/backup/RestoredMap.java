@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The map with which a restored cluster starts: the nodes, placement and settings of the recovery
 /// point, with the shards and slots of the restored data (ADR 0069).
-final class RestoredMap {
+public final class RestoredMap {
   private static final Pattern ADDRESS = Pattern.compile("([^=]+)=([^@]+)(?:@([0-9]{1,5}))?");
 
   private RestoredMap() {}
@@ -31,7 +31,7 @@ final class RestoredMap {
   /// Null for a node or a group.
   ///
   /// @throws IOException if a map cannot be read, or the shards do not have each slot once
-  static @Nullable ClusterMap of(RestorePlan plan) throws IOException {
+  public static @Nullable ClusterMap of(RestorePlan plan) throws IOException {
     if (plan.backup().map().isEmpty()) {
       return null;
     }
@@ -58,6 +58,16 @@ final class RestoredMap {
               .formatted(e.getMessage()),
           e);
     }
+  }
+
+  /// The shards whose other copies must wait for the restored data.
+  public static List<Integer> writtenShards(RestorePlan plan) {
+    return plan.shards().stream()
+        .map(ShardCopy::number)
+        .filter(number ->
+            plan.backup().shards().stream()
+                .noneMatch(each -> each.number() == number && each.sequence() == 0))
+        .toList();
   }
 
   /// The same map with the addresses of `--address`.

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// A folder of this process alone, which goes with all in it.
-record Scratch(Path path) implements AutoCloseable {
+public record Scratch(Path path) implements AutoCloseable {
 
   static Scratch in(Path parent) throws IOException {
     Files.createDirectories(parent);

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
 /// Where data is unpacked that is not to stay.
-final class ScratchOptions {
+public final class ScratchOptions {
   @Option(
       names = "--scratch",
       paramLabel = "DIR",
@@ -17,7 +17,8 @@ final class ScratchOptions {
     return Files.createDirectories(parent);
   }
 
-  Scratch make() throws IOException {
+  /// A new, empty directory.
+  public Scratch make() throws IOException {
     return Scratch.in(parent);
   }
 }

@@ -60,7 +60,7 @@ public record Unpacking(long sequence, long keys, int databases, int comparedSlo
   }
 
   /// For people.
-  String describe() {
+  public String describe() {
     return "%s at sequence %d".formatted(Words.count(keys, "key"), sequence);
   }
 

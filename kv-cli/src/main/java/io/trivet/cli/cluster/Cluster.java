@@ -25,6 +25,7 @@ import picocli.CommandLine.Command;
       ClusterCall.class,
       ClusterColocate.class,
       ClusterRecover.class,
+      ClusterRestore.class,
       ClusterTransactions.class,
       ClusterUpgradeCheck.class
     })

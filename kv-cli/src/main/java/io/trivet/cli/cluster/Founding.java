@@ -110,7 +110,7 @@ record Founding(List<Founder> founders, ClusterMap map) {
     }
   }
 
-  private static void requireDistinctNames(List<Founder> founders) throws IOException {
+  static void requireDistinctNames(List<Founder> founders) throws IOException {
     TreeMap<NodeId, Founder> named = new TreeMap<>();
     for (Founder founder : founders) {
       Founder other = named.put(founder.node().id(), founder);
@@ -122,7 +122,7 @@ record Founding(List<Founder> founders, ClusterMap map) {
     }
   }
 
-  private static void requireTlsPortsAlike(List<Founder> founders) throws IOException {
+  static void requireTlsPortsAlike(List<Founder> founders) throws IOException {
     String difference =
         TlsPorts.difference(
             founders.stream().map(Founder::node).toList(),
@@ -135,7 +135,7 @@ record Founding(List<Founder> founders, ClusterMap map) {
   /// The newest map that some of the nodes have; null if none has one.
   ///
   /// @throws IOException if it is not the map of these nodes
-  private static @Nullable ClusterMap begun(List<Founder> founders) throws IOException {
+  static @Nullable ClusterMap begun(List<Founder> founders) throws IOException {
     ClusterMap newest = null;
     for (Founder founder : founders) {
       ClusterMap map = founder.map();

@@ -3,8 +3,11 @@ package io.trivet.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.FirstMap;
+import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MapText;
 import io.trivet.storage.effect.SlotSpan;
@@ -19,6 +22,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The map of a restored cluster when the archived one is behind or ahead of the data.
@@ -128,6 +132,42 @@ final class RestoredMapTest {
             assertThatThrownBy(() -> RestoredMap.at(map, List.of(options.split(" "))))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(message));
+  }
+
+  @Test
+  void shardsKeepTheirMembersOnNodesOfTheSameNames() throws Exception {
+    for (ClusterMap map : List.of(SlotCoverage.decode(OLD), splitTwice())) {
+      assertThat(relocated(map, "c", "b", "a").shards())
+          .map(MapShard::copies)
+          .isEqualTo(map.shards().stream().map(MapShard::copies).toList());
+    }
+  }
+
+  @Test
+  void shardsKeepTheirNumbersAndSlotsOnOtherNodes() throws Exception {
+    ClusterMap withGap =
+        restored(MapText.encode(splitTwice()), new Copy(1, null), new Copy(3, "8192-16383"));
+    for (ClusterMap map : List.of(SlotCoverage.decode(OLD), splitTwice(), withGap)) {
+      ClusterMap moved = relocated(map, "a", "x", "y", "z");
+
+      assertThat(moved.shards()).map(MapShard::preferred).doesNotHaveDuplicates();
+      assertThat(moved.shards())
+          .allMatch(each -> each.slots().equals(map.shard(each.number()).slots()));
+      assertThat(moved.lastShard()).isEqualTo(map.lastShard());
+    }
+  }
+
+  private static ClusterMap relocated(ClusterMap map, String... names) throws Exception {
+    List<MapNode> nodes =
+        Stream.of(names)
+            .map(name ->
+                new MapNode(
+                    new NodeId(name),
+                    "",
+                    new NodeAddress(name, 7000),
+                    new NodeAddress(name, 17000)))
+            .toList();
+    return SlotCoverage.decode(MapText.encode(FirstMap.relocated(map, nodes)));
   }
 
   private static ClusterMap splitTwice() throws IOException {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// The map with which a cluster begins: empty, from existing data, or from a backup.
 ///
@@ -90,9 +91,14 @@ public final class FirstMap {
           "with min-in-sync %s and fewer copies all writes would be refused. Lower min-in-sync"
               .formatted(minInSync));
     }
-    MapEdit edit = new MapEdit(base, 1);
+    return populated(new MapEdit(base, 1), shards, copies);
+  }
+
+  /// Completes a draft that has no shards yet, in format 2.
+  private static ClusterMap populated(MapEdit edit, List<MapShard> shards, int copies)
+      throws PlacementException {
     int unconfigured = Math.max(MapNode.DEFAULT_SHARD_PORTS, shards.size());
-    nodes.forEach(n -> edit.put(n.shardPorts() == 0 ? n.withShardPorts(unconfigured) : n));
+    edit.nodes().forEach(n -> edit.put(n.shardPorts() == 0 ? n.withShardPorts(unconfigured) : n));
     edit.elastic().copies(copies);
     PortBlocks.fit(edit, NOTHING);
     add(edit, shards);
@@ -159,6 +165,44 @@ public final class FirstMap {
       throw new PlacementException(conflict);
     }
     return next;
+  }
+
+  /// The map of a restored cluster on any nodes. The shards keep their members if the nodes have
+  /// the same names and zones, and are placed anew otherwise.
+  ///
+  /// @param map from [#restored]
+  public static ClusterMap relocated(ClusterMap map, List<MapNode> nodes)
+      throws PlacementException {
+    Placement.checkNodes(nodes);
+    List<MapShard> shards =
+        zones(nodes).equals(zones(map.nodes())) ? map.shards() : placedOn(nodes, map);
+    List<NodeId> keepers = Placement.keepers(nodes);
+    if (!map.isElastic()) {
+      List<MapNode> plain = nodes.stream().map(node -> node.withShardPorts(0)).toList();
+      return checked(
+          new ClusterMap(map.clusterId(), map.version(), keepers, plain, shards, map.settings()));
+    }
+    MapEdit edit =
+        new MapEdit(
+            new ClusterMap(
+                map.clusterId(), map.version(), keepers, nodes, List.of(), map.settings()),
+            map.version());
+    edit.reserveShards(map.lastShard());
+    return populated(edit, shards, map.copies());
+  }
+
+  private static Map<NodeId, String> zones(List<MapNode> nodes) {
+    return nodes.stream().collect(Collectors.toMap(MapNode::id, MapNode::zone));
+  }
+
+  private static List<MapShard> placedOn(List<MapNode> nodes, ClusterMap map)
+      throws PlacementException {
+    List<MapShard> placed = new ArrayList<>();
+    for (MapShard model : Placement.of(nodes, map.shards().size(), map.copies())) {
+      MapShard shard = map.shards().get(placed.size());
+      placed.add(founding(model, shard.number(), shard.groupId(), shard.slots()));
+    }
+    return placed;
   }
 
   private static MapShard listedAncestor(ClusterMap map, int number, Map<Integer, Integer> parents)

@@ -183,6 +183,11 @@ public final class MapEdit {
     return lastShard;
   }
 
+  /// Keeps new shards from getting the numbers up to `last`.
+  void reserveShards(int last) {
+    lastShard = Math.max(lastShard, last);
+  }
+
   void copies(int count) {
     copies = count;
   }

@@ -24,10 +24,15 @@ public final class RestorePoint {
   ///
   /// @param ends the last sequence of each shard, in the order of their numbers
   public static ClusterMap add(ClusterMap map, List<Long> ends) {
-    if (map.peerVersion() < PeerVersions.WITH_ROSTER || ends.isEmpty()) {
+    return ends.isEmpty() ? map : addDigestOf(map, ends.toString());
+  }
+
+  /// The same for any text that identifies the restore.
+  static ClusterMap addDigestOf(ClusterMap map, String text) {
+    if (map.peerVersion() < PeerVersions.WITH_ROSTER) {
       return map;
     }
-    String digest = UUID.nameUUIDFromBytes(ends.toString().getBytes(US_ASCII)).toString();
+    String digest = UUID.nameUUIDFromBytes(text.getBytes(US_ASCII)).toString();
     return new MapEdit(map, map.version()).setting(SETTING, digest).build();
   }
 

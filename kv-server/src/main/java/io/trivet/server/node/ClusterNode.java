@@ -25,11 +25,13 @@ import io.trivet.server.view.ClusterSettings;
 import io.trivet.server.view.MapAccess;
 import io.trivet.storage.member.DataDirectory;
 import io.trivet.server.web.JoinClient;
+import io.trivet.server.view.RestoreControl;
 import io.trivet.storage.member.VolatileClones;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -60,6 +62,7 @@ final class ClusterNode implements ServingPart, MapAccess {
   private final NodeAddresses addresses;
   private final ClusterPeers peers;
   private final MapKeeper keeper;
+  private final RestoreUploads uploads;
   private final TransactionPort transactions;
   private final NodePort port;
   private final ShardMembers members;
@@ -77,6 +80,11 @@ final class ClusterNode implements ServingPart, MapAccess {
     this.peers = new ClusterPeers(node, config, table, addresses);
     this.maps = new NodeMap(node, config, table, new Maps());
     this.keeper = new MapKeeper(config, table, peers.unlessRemoved(maps::follow));
+    this.uploads =
+        new RestoreUploads(
+            config.get(DurabilityOptions.DIR),
+            DurabilityOptions.isVolatile(config),
+            new SecureRandom());
     this.transactions =
         new TransactionPort(
             table.self(), table::facts, peers::expectsPauses, node.clock()::monotonicNs);
@@ -146,6 +154,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     if (isLeaving) {
       return;
     }
+    uploads.install(map, table.self());
     table.adopt(map);
     slots.follow(map);
     control.stopJoining();
@@ -297,6 +306,11 @@ final class ClusterNode implements ServingPart, MapAccess {
   @Override
   public ClusterChanges changes() {
     return control;
+  }
+
+  @Override
+  public RestoreControl restores() {
+    return uploads;
   }
 
   @Override

@@ -154,6 +154,7 @@ public enum ErrorText {
   CHANGE_IN_DOUBT(
       "INDOUBT %s: the request may have been applied, or not. Send it again with the same AFTER"),
   JOIN_REFUSED("ERR cannot join the cluster: %s"),
+  RESTORE_REFUSED("ERR restore refused: %s"),
   CONVERSION_REFUSED("ERR conversion refused: %s"),
   FAILOVER_TO_MASTER("ERR You should send CLUSTER FAILOVER to a replica"),
   FAILOVER_BY_ITSELF(

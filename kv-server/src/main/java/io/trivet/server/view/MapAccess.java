@@ -36,6 +36,9 @@ public interface MapAccess {
   /// Changes options on all nodes.
   ClusterSettings settings();
 
+  /// Receives restored shards before the first map.
+  RestoreControl restores();
+
   /// Takes a first map, which names this node. May wait for the disk.
   ///
   /// @return why not, as a sentence; null if it has been taken, now or before

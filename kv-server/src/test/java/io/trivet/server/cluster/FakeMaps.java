@@ -3,6 +3,7 @@ package io.trivet.server.cluster;
 import io.trivet.server.view.ClusterChanges;
 import io.trivet.server.view.ClusterSettings;
 import io.trivet.server.view.MapAccess;
+import io.trivet.server.view.RestoreControl;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -56,6 +57,11 @@ public final class FakeMaps implements MapAccess {
       @Override
       public void configurationRewritten() {}
     };
+  }
+
+  @Override
+  public RestoreControl restores() {
+    throw new UnsupportedOperationException();
   }
 
   @Override

@@ -178,6 +178,10 @@ final class Cluster {
               request("RESOLVE-TRANSACTION", "Commits or aborts an overdue prepared transaction.")
                   .arguments(ClusterTransactions.ID, ClusterTransactions.RESOLUTION)
                   .workingHandler(ClusterTransactions::resolve, Cluster::notInMulti),
+              ClusterRestores.beginSpec(),
+              ClusterRestores.commitSpec(),
+              ClusterRestores.statusSpec(),
+              ClusterRestores.writeSpec(),
               changing("SAVECONFIG", "3.0.0"),
               subcommand("SELF", "7.2.0")
                   .summary("Tells how a map describes this node.")
@@ -258,11 +262,11 @@ final class Cluster {
         .handler(Cluster::refuse);
   }
 
-  private static CommandSpec.Builder request(String name, String summary) {
+  static CommandSpec.Builder request(String name, String summary) {
     return subcommand(name, "7.2.0").summary(summary).flags(CommandFlag.ADMIN, CommandFlag.LOADING);
   }
 
-  private static Reply notInMulti(Call call, SessionAccess session) {
+  static Reply notInMulti(Call call, SessionAccess session) {
     return Reply.error(ErrorText.NOT_IN_MULTI);
   }
 
