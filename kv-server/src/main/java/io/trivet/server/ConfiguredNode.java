@@ -1,7 +1,7 @@
 package io.trivet.server;
 
-import io.trivet.server.config.ClusterWideOptions;
 import io.trivet.raft.PeerVersions;
+import io.trivet.server.config.ClusterWideOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigAccess;
 import io.trivet.server.config.ConfigException;

@@ -9,6 +9,10 @@ final class OlderRules {
       Set.of(
           "backup|done",
           "cluster|colocate",
+          "cluster|restore-begin",
+          "cluster|restore-commit",
+          "cluster|restore-status",
+          "cluster|restore-write",
           "upgrade",
           "upgrade|finalize",
           "upgrade|help",
