@@ -212,6 +212,26 @@ final class ClusterRestoreTest {
             .toArray(String[]::new));
   }
 
+  @Test
+  void theErrorNamesTheTimelinesThatAnEmptyClusterHasSuperseded() throws IOException {
+    try (TestCluster<?> empty = TestCluster.inProcess(folder.resolve("empty"))) {
+      for (int node = 1; node <= 3; node++) {
+        empty.start(node, directives(place));
+      }
+      run(empty, "create", "--yes").success();
+      awaitArchive(place);
+    }
+    for (int node = 4; node <= 6; node++) {
+      start(node);
+    }
+
+    String error = restore().failure();
+    assertThat(error).contains("add --history");
+    String options = error.replaceAll("(?s).*add (--history .*) instead.*", "$1");
+    restore((Object[]) options.split(" ")).success();
+    assertData("latest");
+  }
+
   private void assertData(String last) throws IOException {
     Patience.until(() -> status().output(), () -> status().exitCode() == 0);
     assertThat(call(nodes.port(4), "GET", "b")).isEqualTo("one");

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -111,9 +112,22 @@ public final class MomentOptions {
           : plan(repository, new Moment.Latest());
     } catch (IOException e) {
       throw new IOException(
-          "%s\nTo restore the newest backup without the archived WAL, add --backup %s"
-              .formatted(FileFailure.text(e), newest.backup().id()),
-          e);
+          FileFailure.text(e) + "\n" + alternative(repository, newest.backup()), e);
+    }
+  }
+
+  /// The newest timelines may be those of an empty cluster that has formed after the loss.
+  private String alternative(Repository repository, BackupManifest newest) {
+    String withoutWal =
+        "To restore the newest backup without the archived WAL, add --backup " + newest.id();
+    try {
+      List<String> ids = repository.archive().continuationsOf(newest);
+      return ids.isEmpty() || !histories.isEmpty()
+          ? withoutWal
+          : "%s\nTo include the archived writes that follow it, add --history %s instead"
+              .formatted(withoutWal, String.join(" --history ", ids));
+    } catch (IOException unreadable) {
+      return withoutWal;
     }
   }
 

@@ -7,7 +7,6 @@ import java.util.Set;
 final class OlderRules {
   private static final Set<String> OF_VERSION_4 =
       Set.of(
-          "backup|done",
           "cluster|colocate",
           "cluster|restore-begin",
           "cluster|restore-commit",

@@ -108,7 +108,11 @@ public final class ConfiguredUsers {
       for (User user : UserOrigins.createdByCommands(map, access.defined())) {
         users = users.find(user.name()) == null ? users.with(user) : users;
       }
-      reason = obstacle(own, users, previous);
+      List<String> newer = MapUsers.unreadableRules(users, access.defined(), map);
+      reason =
+          newer.isEmpty()
+              ? obstacle(own, users, previous)
+              : "the rule " + newer.getFirst() + " needs kv finalize-upgrade first";
       if (reason == null) {
         return replacement(map, history.with(self, version, true), users);
       }

@@ -187,13 +187,17 @@ public final class MapUsers implements UserKeeper {
 
   /// An older node stops serving at a rule that it cannot read. A map that was created with such a
   /// rule has no older nodes left to protect.
-  private void requireReadable(Users users, ClusterMap map) {
+  static List<String> unreadableRules(Users users, Users present, ClusterMap map) {
     if (map.peerVersion() > PeerVersions.PREVIOUS_RELEASE
         || (map.settings().containsKey(SETTING)
-            && !access.defined().newerRules(map.peerVersion()).isEmpty())) {
-      return;
+            && !present.newerRules(map.peerVersion()).isEmpty())) {
+      return List.of();
     }
-    List<String> newer = users.newerRules(map.peerVersion());
+    return users.newerRules(map.peerVersion());
+  }
+
+  private void requireReadable(Users users, ClusterMap map) {
+    List<String> newer = unreadableRules(users, access.defined(), map);
     if (!newer.isEmpty()) {
       throw new CommandError(ErrorText.ACL_NEEDS_UPGRADE, newer.getFirst());
     }

@@ -264,7 +264,8 @@ final class ClusterNode implements ServingPart, MapAccess {
 
   @Override
   public String self() {
-    String consent = autoJoin.mayBootstrap() ? "\n" + JoinClient.MAY_BOOTSTRAP : "";
+    String consent =
+        autoJoin.mayBootstrap() && !uploads.isPending() ? "\n" + JoinClient.MAY_BOOTSTRAP : "";
     return maps.wantedSettings().entrySet().stream()
         .map(setting -> "\n" + setting.getKey() + " " + setting.getValue())
         .collect(Collectors.joining("", addresses.describe(), consent));

@@ -63,6 +63,11 @@ final class RestoreUploads implements RestoreControl {
     this.random = random;
   }
 
+  /// Whether a restore has begun here, so that no empty cluster may take its place.
+  boolean isPending() {
+    return Files.exists(uploads);
+  }
+
   @Override
   public synchronized @Nullable List<Integer> status(String id) throws IOException {
     requireEmptyNode();

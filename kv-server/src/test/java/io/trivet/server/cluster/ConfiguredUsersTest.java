@@ -260,6 +260,13 @@ final class ConfiguredUsersTest {
     assertThat(users()).isEqualTo("c2 d early");
   }
 
+  @Test
+  void anEditThatOlderNodesCannotReadIsNotApplied() throws IOException {
+    create("a +backup|done");
+    restart("n1", "b +@all -upgrade");
+    assertThat(users()).isEqualTo("a");
+  }
+
   private void startWithAllChannels(String[] file) throws IOException {
     start("n1", false, file[0], file[1], "--acl-pubsub-default", "allchannels");
     settle();

@@ -92,6 +92,20 @@ public final class LogArchive {
     return read(history, parts, history.last().sequence(), end);
   }
 
+  /// The IDs of the timelines that contain the end of a backup.
+  public List<String> continuationsOf(BackupManifest backup) throws IOException {
+    List<String> ids = new ArrayList<>();
+    for (History history : histories()) {
+      for (BackupManifest.Shard shard : backup.shards()) {
+        FrameMark last = shard.last();
+        if (last != null && History.isOf(history.id(), shard.number()) && has(history, last)) {
+          ids.add(history.id());
+        }
+      }
+    }
+    return ids;
+  }
+
   /// Whether a history has this very frame.
   boolean has(History history, FrameMark frame) throws IOException {
     List<LogPart> parts = parts(history);
