@@ -59,7 +59,7 @@ public final class RedisEquivalents {
     if (values.get(REPLICA_PRIORITY) == 0 && isReplicated(values)) {
       warnings.accept("with replica-priority 0, this node does not replace a failed primary");
     }
-    if (!given.contains(ClusterOptions.ZONE)) {
+    if (values.get(ClusterOptions.CLUSTER_ENABLED) && !given.contains(ClusterOptions.ZONE)) {
       try {
         ClusterOptions.ZONE.check(values.get(AVAILABILITY_ZONE));
         values = values.with(ClusterOptions.ZONE, values.get(AVAILABILITY_ZONE));
@@ -95,6 +95,13 @@ public final class RedisEquivalents {
       case "1" -> new Setting(GroupOptions.MIN_IN_SYNC.name(), "2");
       default -> setting;
     };
+  }
+
+  /// The zone that a single node or a group's member gets in a conversion; may be empty.
+  public static String zoneInCluster(Config config) {
+    String own = config.get(ClusterOptions.ZONE);
+    ConfigValues enabled = config.values().with(ClusterOptions.CLUSTER_ENABLED, true);
+    return own.isEmpty() ? apply(enabled, Set.of(), _ -> {}).get(ClusterOptions.ZONE) : own;
   }
 
   /// The zone that clients are told; may be empty.

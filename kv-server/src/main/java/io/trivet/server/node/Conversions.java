@@ -19,6 +19,7 @@ import io.trivet.server.config.GroupOptions;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.KeyspaceOptions;
 import io.trivet.server.config.NetworkOptions;
+import io.trivet.server.config.RedisEquivalents;
 import io.trivet.server.config.SharedOptions;
 import io.trivet.server.config.TlsOptions;
 import io.trivet.server.member.Settings;
@@ -80,7 +81,7 @@ final class Conversions implements ConversionControl {
       throws IOException {
     add(fields, "host", ClusterOptions.announcedHost(config));
     add(fields, "port", ClusterOptions.announcedPort(config));
-    add(fields, "zone", config.get(ClusterOptions.ZONE));
+    add(fields, "zone", RedisEquivalents.zoneInCluster(config));
     add(fields, "data-bytes", layout().dataBytes());
     settings(self).forEach((name, value) -> add(fields, "setting", name + " " + value));
     add(fields, "directive", "cluster-enabled yes");

@@ -47,7 +47,7 @@ final class RedisEquivalentsTest {
 
   @Test
   void aValidAvailabilityZoneIsTheDefaultZone() throws Exception {
-    assertThat(load("availability-zone a").get(ClusterOptions.ZONE)).isEqualTo("a");
+    assertThat(RedisEquivalents.zoneInCluster(load("availability-zone a"))).isEqualTo("a");
     assertThat(load(CLUSTER + "zone \"\"\navailability-zone a").get(ClusterOptions.ZONE)).isEmpty();
     assertThat(RedisEquivalents.availabilityZone(load(CLUSTER + "zone b"))).isEqualTo("b");
 
