@@ -29,6 +29,9 @@ final class LeadingLog implements PrimaryNode {
   private final BooleanSupplier isHealthy;
   private final LongAccumulator readableFrom = new LongAccumulator(Math::max, 0);
 
+  /// The same without the read errors, which may pass.
+  private final LongAccumulator intactFrom = new LongAccumulator(Math::max, 0);
+
   LeadingLog(
       int epoch,
       Storage storage,
@@ -95,7 +98,8 @@ final class LeadingLog implements PrimaryNode {
   }
 
   private void unreadable(IOException cause, long start) {
-    if (cause instanceof CorruptFrameException && start >= readableFrom.get()) {
+    if (cause instanceof CorruptFrameException && start >= intactFrom.get()) {
+      intactFrom.accumulate(start + 1);
       storage.corruption().inLog(cause);
     }
     readableFrom.accumulate(start + 1);
@@ -106,6 +110,9 @@ final class LeadingLog implements PrimaryNode {
     if (storage.redoSequence() < readableFrom.get()) {
       var _ =
           storage.checkpoint(); // not waited for: it may wait for commits. The standby asks again
+      // Those commits may need this very standby, so it first tries the WAL again.
+      readableFrom.reset();
+      readableFrom.accumulate(intactFrom.get());
       throw new IOException("no checkpoint covers the corrupt WAL range yet");
     }
     return images.open(standby, partial);

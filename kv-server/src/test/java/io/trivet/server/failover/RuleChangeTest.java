@@ -47,7 +47,7 @@ final class RuleChangeTest {
   @Test
   void movedKeysSurviveRandomFaults() {
     TestSeeds.required(4)
-        .withRegressions(277, 852, 1627)
+        .withRegressions(277, 852, 1627, 4198)
         .forEach(seed -> {
           SimulatedCluster cluster = SimulatedCluster.upgraded(seed, SimPlant.NONE, 3);
           SimRuleChanges rules = new SimRuleChanges(cluster);
