@@ -263,6 +263,7 @@ final class SimHistory {
     List<Frame> gone = committed.subList(index, committed.size());
     lost.addAll(gone);
     gone.clear();
+    verified.replaceAll((_, count) -> Math.min(count, index));
     laxFrom = laxFrom >= index ? NONE : laxFrom;
     loseElementsAfter(endBefore(index));
   }
