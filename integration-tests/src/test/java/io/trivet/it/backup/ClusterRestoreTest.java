@@ -1,10 +1,12 @@
 package io.trivet.it.backup;
 
+import static io.trivet.it.backup.AuthenticatedCalls.PASSWORD;
+import static io.trivet.it.backup.AuthenticatedCalls.awaitReply;
+import static io.trivet.it.backup.AuthenticatedCalls.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.group.Patience;
 import io.trivet.it.process.Folder;
-import io.trivet.it.wire.Wire;
 import io.trivet.server.BackupPlace;
 import io.trivet.server.node.TestCluster;
 import io.trivet.storage.repository.Repository;
@@ -27,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// `kv cluster restore` of a scheduled, encrypted backup, after all disks were destroyed.
 @Tag("servers")
 final class ClusterRestoreTest {
-  private static final String PASSWORD = "secret";
   private static final String KEY = "--backup-key-file=";
 
   @TempDir private static Path original;
@@ -305,16 +306,5 @@ final class ClusterRestoreTest {
                     .filter(each -> each.reachMs() > nowMs)
                     .count()
                 == 3);
-  }
-
-  private static void awaitReply(int port, String reply, String... request) {
-    Patience.until(() -> "the reply " + reply, () -> call(port, request).equals(reply));
-  }
-
-  private static String call(int port, String... request) throws IOException {
-    try (Wire wire = Wire.connect(port)) {
-      wire.call("AUTH", PASSWORD);
-      return wire.call(request).text();
-    }
   }
 }

@@ -1,5 +1,8 @@
 package io.trivet.it.backup;
 
+import static io.trivet.it.backup.AuthenticatedCalls.PASSWORD;
+import static io.trivet.it.backup.AuthenticatedCalls.awaitReply;
+import static io.trivet.it.backup.AuthenticatedCalls.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.cluster.Cluster;
@@ -8,7 +11,6 @@ import io.trivet.it.group.Patience;
 import io.trivet.it.process.Folder;
 import io.trivet.it.process.KvCall;
 import io.trivet.it.process.KvCommand;
-import io.trivet.it.wire.Wire;
 import io.trivet.raft.jraft.TestAuthority;
 import io.trivet.server.BackupPlace;
 import io.trivet.server.node.TestCluster;
@@ -29,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Scheduled, encrypted backups of servers with a password, and their restore.
 @Tag("servers")
 final class ScheduledBackupTest {
-  private static final String PASSWORD = "secret";
   private static final String KEY = "--backup-key-file";
 
   @TempDir private Path folder;
@@ -283,16 +284,5 @@ final class ScheduledBackupTest {
 
   private String address(int node) {
     return TestCluster.HOST + ":" + nodes.port(node);
-  }
-
-  private static void awaitReply(int port, String reply, String... request) {
-    Patience.until(() -> "the reply " + reply, () -> call(port, request).equals(reply));
-  }
-
-  private static String call(int port, String... request) throws IOException {
-    try (Wire wire = Wire.connect(port)) {
-      wire.call("AUTH", PASSWORD);
-      return wire.call(request).text();
-    }
   }
 }

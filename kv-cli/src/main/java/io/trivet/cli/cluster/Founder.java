@@ -108,9 +108,14 @@ record Founder(
   private static RespValue cluster(ClientPort port, String subcommand) throws IOException {
     RespValue reply = port.call(TIMEOUT_MS, "CLUSTER", subcommand);
     if (reply instanceof RespValue.Failure(String message)) {
+      String hint =
+          message.endsWith("cluster support disabled")
+              ? ". To make a cluster of a node that has data, run kv cluster create --from %s NEW_ADDRESS..."
+                  .formatted(port.address())
+              : "";
       throw new IOException(
-          "%s is not a cluster node: set cluster-enabled yes and a node-id; it answers '%s'. To make a cluster of a node that has data, run kv cluster create --from %s NEW_ADDRESS..."
-              .formatted(port.address(), message, port.address()));
+          "%s is not a cluster node: set cluster-enabled yes and a node-id; it answers '%s'%s"
+              .formatted(port.address(), message, hint));
     }
     return reply;
   }

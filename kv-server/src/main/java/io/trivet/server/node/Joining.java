@@ -27,13 +27,9 @@ import io.trivet.server.member.Settings;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.tls.SocketTls;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -149,18 +145,7 @@ final class Joining implements AutoCloseable {
   }
 
   private void requireEmpty() throws IOException {
-    Path directory = config.get(DurabilityOptions.DIR);
-    if (Files.isDirectory(directory)) {
-      try (DirectoryStream<Path> found =
-          Files.newDirectoryStream(directory, "{shard-*,keeper," + Peering.KNOWN_PEERS + "}")) {
-        Iterator<Path> files = found.iterator();
-        if (files.hasNext()) {
-          throw new IOException(
-              "%s is left from a cluster. Start %s with an empty dir"
-                  .formatted(files.next().toAbsolutePath(), table.self()));
-        }
-      }
-    }
+    MembershipFiles.requireNoLeftovers(config.get(DurabilityOptions.DIR), table.self().toString());
   }
 
   private static void require(@Nullable String objection) throws IOException {

@@ -35,6 +35,18 @@ final class MembershipFiles {
     return !list(directory, "map,map.copy,keeper,shard-*,peers,set-aside-*").isEmpty();
   }
 
+  /// Throws an `IOException` if a directory has shards or Raft state of a former cluster.
+  ///
+  /// @param node how the message names the directory's node
+  static void requireNoLeftovers(Path directory, String node) throws IOException {
+    List<Path> files = list(directory, "shard-*,keeper," + Peering.KNOWN_PEERS);
+    if (!files.isEmpty()) {
+      throw new IOException(
+          "%s is left from a cluster. Start %s with an empty dir"
+              .formatted(files.getFirst().toAbsolutePath(), node));
+    }
+  }
+
   /// Durably records that the cluster has removed this node.
   static void markRemoved(Path directory) throws IOException {
     Files.createDirectories(directory.resolve(MARKER));

@@ -16,10 +16,8 @@ import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.member.DataDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -174,18 +172,7 @@ final class RestoreUploads implements RestoreControl {
       throw new IOException(
           "this node has persistence none. Create the cluster, then run kv restore --into");
     }
-    if (!Files.isDirectory(root)) {
-      return;
-    }
-    try (DirectoryStream<Path> found =
-        Files.newDirectoryStream(root, "{shard-*,keeper," + Peering.KNOWN_PEERS + "}")) {
-      Iterator<Path> files = found.iterator();
-      if (files.hasNext()) {
-        throw new IOException(
-            files.next().toAbsolutePath()
-                + " is left from a cluster. Start the node with an empty dir");
-      }
-    }
+    MembershipFiles.requireNoLeftovers(root, "the node");
   }
 
   private void requireNoMap() throws IOException {

@@ -61,7 +61,7 @@ public final class FakeMaps implements MapAccess {
 
   @Override
   public RestoreControl restores() {
-    throw new UnsupportedOperationException();
+    throw new AssertionError("a restore needs a real node, not FakeMaps");
   }
 
   @Override

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Sees everything, and names what is broken by the invariant's number.
 final class SimWatch {
@@ -169,10 +170,13 @@ final class SimWatch {
   }
 
   /// In the end both copies are equal.
-  void finished(SimServer one, SimServer other, List<Bytes> keys) throws IOException {
+  void finished(SimServer one, SimServer other, List<Bytes> keys, boolean mayBeReserved)
+      throws IOException {
     for (Bytes key : keys) {
       check(
-          one.keyspace().look(key).equals(other.keyspace().look(key)),
+          mayBeReserved
+              ? Objects.equals(inspect(one, key), inspect(other, key))
+              : one.keyspace().look(key).equals(other.keyspace().look(key)),
           "I16: %s and %s differ in %s",
           one,
           other,
@@ -185,6 +189,15 @@ final class SimWatch {
           one,
           other,
           database);
+    }
+  }
+
+  /// Reads a client's key, even if it is reserved.
+  private static @Nullable Object inspect(SimServer server, Bytes key) throws IOException {
+    Storage storage = server.storage();
+    try (OwnedTxn txn = OwnedTxn.unlogged(storage.keyspace())) {
+      return new KeyspaceCheck(txn, storage.coldReader()::loadNow)
+          .read(0, key, server.machine().wallMs());
     }
   }
 

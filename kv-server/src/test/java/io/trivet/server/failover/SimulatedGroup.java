@@ -203,11 +203,14 @@ final class SimulatedGroup {
   /// Once the clients are held, all copies become equal. Their lists end the history.
   void compareCopies(Simulation simulation) throws IOException {
     simulation.runUntil(RESTS_WITHIN_NS, this, "the standby does not catch up", this::isAtRest);
-    // A transaction with a shard that is lost for good keeps its keys reserved.
-    if (isHopeful() && (isResolved() || !simulation.hasLostShard())) {
+    if (isHopeful()) {
+      // A transaction with a shard that is lost for good keeps its keys reserved.
+      boolean mayBeReserved = !isResolved() && simulation.hasLostShard();
       for (SimCopy copy : holders()) {
-        watch.finished(running(holders().getFirst().index), running(copy.index), ownKeys());
+        watch.finished(
+            running(holders().getFirst().index), running(copy.index), ownKeys(), mayBeReserved);
       }
+      // A transaction with a shard that is lost for good may keep an append from its list.
       for (Bytes key : isResolved() ? ownKeys() : List.<Bytes>of()) {
         machines.history.addFinal(key, running(holders().getFirst().index).keyspace().look(key));
       }

@@ -79,7 +79,7 @@ final class ConfigGet {
 
   private static final CommandSpec RESETSTAT =
       subcommand("RESETSTAT", "2.0.0")
-          .summary("Begins the statistics anew.")
+          .summary("Resets the statistics.")
           .complexity("O(1)")
           .flags(CommandFlag.ANY_SESSION)
           .routing(Routing.of(RequestPolicy.ALL_NODES))

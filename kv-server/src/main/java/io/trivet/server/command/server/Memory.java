@@ -71,7 +71,7 @@ final class Memory {
       CommandSpec.named("MEMORY|PURGE")
           .since("4.0.0")
           .group(CommandGroup.SERVER)
-          .summary("Asks the allocator to give memory back; it does so by itself.")
+          .summary("Asks the allocator to release memory, which it does automatically.")
           .complexity("O(1)")
           .hints("request_policy:all_shards", "response_policy:all_succeeded")
           .handler(Memory::purge);
