@@ -284,11 +284,11 @@ final class Deployment implements AutoCloseable {
         .sum();
   }
 
-  /// How many requests have shared a commit with those of other clients.
-  long batchedRequests() {
+  /// The sum of a field of INFO cluster over all nodes.
+  long clusterCount(String field) {
     return nodes.stream()
         .flatMap(node -> cluster.served(node, "INFO", "cluster").text().lines())
-        .filter(line -> line.startsWith("cluster_transaction_batched_requests:"))
+        .filter(line -> line.startsWith(field + ":"))
         .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(':') + 1)))
         .sum();
   }

@@ -73,7 +73,12 @@ final class MatrixProductTest {
       runner.finish();
       if (placement == Placement.ACROSS_SHARDS
           && ONLY.matcher("PLAIN,ACROSS_SHARDS,SMALL").find()) {
-        assertThat(deployment.batchedRequests()).as("requests that shared a commit").isPositive();
+        assertThat(deployment.clusterCount("cluster_transaction_batched_requests"))
+            .as("requests that shared a commit")
+            .isPositive();
+        assertThat(deployment.clusterCount("cluster_transaction_validated_reads"))
+            .as("reads without reservations")
+            .isPositive();
       }
     }
   }

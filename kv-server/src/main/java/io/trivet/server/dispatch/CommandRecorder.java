@@ -130,8 +130,8 @@ public final class CommandRecorder implements CommandObserver {
   }
 
   @Override
-  public void answered(CommandSpec spec, Session session, Request request) {
-    usage.answered(spec, session, request);
+  public void answered(CommandSpec spec, Session session, Request request, int replyBytes) {
+    usage.answered(spec, session, request, replyBytes);
   }
 
   private void count(

@@ -258,6 +258,10 @@ public final class Dispatcher implements AutoCloseable {
     if (spec.handler() == FlowHandler.EXEC && isQueueAheadOfDelivery(client.session())) {
       return Backpressure.awaitDelivery(client);
     }
+    RemoteRoutes remote = client.remoteRoutes();
+    if (remote != null && remote.startValidatedRead(spec, request, services.observer())) {
+      return RequestState.WAITING;
+    }
     Route.Local local = route.local();
     if (local != null) {
       return at(local, client).serveAsHome(client, spec, request);
@@ -376,6 +380,9 @@ public final class Dispatcher implements AutoCloseable {
     Session session = client.session();
     beginReceipt(session, spec);
     coldWaits.seedDraws(client);
+    if (session.identity().readRound() != 0) {
+      return executeReadRound(client, spec, request);
+    }
     RequestState outcome;
     try {
       outcome =
@@ -400,6 +407,28 @@ public final class Dispatcher implements AutoCloseable {
       }
     }
     return outcome;
+  }
+
+  /// Executes a part of another node's validated read, which that node counts. It waits only for
+  /// the disk and for reservations, and leaves every other case to a transaction.
+  private RequestState executeReadRound(RoutedClient client, CommandSpec spec, Request request) {
+    boolean isPossible =
+        spec.has(CommandFlag.READONLY)
+            && spec.isDivisible(request)
+            && !coldWaits.needsWorker(client)
+            && !coldWaits.needsDraft(client);
+    try {
+      return isPossible
+          ? keyed.readRound(client.session(), parse(client, spec, request))
+          : answer(client.session(), Reply.absentArray(), 0);
+    } catch (RuntimeException e) {
+      Abort abort = Abort.of(e, spec);
+      return abort instanceof Abort.Cold || abort instanceof Abort.Reserved
+          ? aborted(client, spec, request, abort)
+          : answer(client.session(), Reply.absentArray(), 0);
+    } finally {
+      var _ = time.nextRequest();
+    }
   }
 
   private static void beginReceipt(Session session, CommandSpec spec) {

@@ -17,7 +17,9 @@ import io.trivet.server.execute.TxnRunner;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.reply.ReplySize;
 import io.trivet.server.resp.Request;
+import io.trivet.server.resp.SettingsPrefix;
 import io.trivet.server.route.CrossShardRules;
 import io.trivet.server.session.CrossShardPrefix;
 import io.trivet.server.session.Session;
@@ -27,6 +29,7 @@ import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.txn.ReadVersions;
 import io.trivet.storage.txn.ScanLimitException;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
@@ -48,6 +51,9 @@ final class KeyedExecution {
   private static final int KEY_COPIES = 2;
 
   private static final int FEW_KEYS = 1024;
+
+  /// The client's node holds a result until the second round, outside its request budget.
+  private static final int MAX_ROUND_RESULT_BYTES = 128 << 10;
 
   private final TxnRunner runner;
   private final OwnedTxn txn;
@@ -101,6 +107,38 @@ final class KeyedExecution {
 
   private Reply lockAndExecute(Session session, Call call) {
     return CommandExecutor.execute(txn, session, call, lock(call));
+  }
+
+  /// Executes a round of a validated read, and replies as [SettingsPrefix#WITH_VERSIONS] describes.
+  RequestState readRound(Session session, Call call) {
+    Reply reply = null;
+    for (int attempt = 0; reply == null && attempt < 2; attempt++) {
+      begin(call);
+      reply = runner.<@Nullable Reply>runAndServe(blocking, () -> readWithVersions(session, call));
+    }
+    return answer(session, reply == null ? Reply.absentArray() : reply);
+  }
+
+  /// Returns null without executing if keys have expired: their deletion has no version yet.
+  private @Nullable Reply readWithVersions(Session session, Call call) {
+    boolean executes = session.identity().readRound() == SettingsPrefix.WITH_VERSIONS;
+    boolean needsValues = executes && CommandTraits.needsValues(call.spec());
+    List<Bytes> keys = call.request().words(1, call.request().count());
+    locks.clear(txn.keyspace().rules());
+    keys.forEach(key -> locks.add(call.databaseIndex(), key, needsValues));
+    locks.lock(txn);
+    locks.requireResident(txn);
+    Bytes versions = ReadVersions.of(txn, keys);
+    if (versions == null) {
+      return null;
+    }
+    if (!executes) {
+      return Reply.array(List.of(Reply.bulk(versions)));
+    }
+    Reply result = CommandExecutor.execute(txn, session, call, null);
+    return ReplySize.bytes(result) > MAX_ROUND_RESULT_BYTES
+        ? Reply.absentArray()
+        : Reply.array(List.of(Reply.bulk(versions), result));
   }
 
   /// Lists or counts keys; false if that needs a worker.

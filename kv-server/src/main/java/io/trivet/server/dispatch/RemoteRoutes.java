@@ -4,6 +4,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.crossshard.call.PipelineBatch;
 import io.trivet.server.crossshard.call.PipelineBatcher;
 import io.trivet.server.crossshard.call.SplitQueue;
+import io.trivet.server.execute.CommandObserver;
 import io.trivet.server.execute.RequestState;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
@@ -22,6 +23,9 @@ public interface RemoteRoutes extends InFlight {
 
   /// Sends parts of a request to several primaries.
   RequestState scatter(Route.Scatter route, CommandSpec spec, Request request);
+
+  /// Starts a request across shards as a validated read; returns false if it needs a transaction.
+  boolean startValidatedRead(CommandSpec spec, Request request, CommandObserver observer);
 
   /// Sends a command to its home on another node.
   RequestState coordinate(ShardFacts home, CommandSpec spec, Request request);

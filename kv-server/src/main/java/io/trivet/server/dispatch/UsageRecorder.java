@@ -89,7 +89,7 @@ public final class UsageRecorder {
   }
 
   /// See [CommandObserver#answered].
-  void answered(CommandSpec spec, Session session, Request request) {
+  void answered(CommandSpec spec, Session session, Request request, int replyBytes) {
     long mostRequestBytes = request.extentBytes() + MOST_HEADER_BYTES * (request.count() + 1);
     if (mostRequestBytes >= largeRequestBytes) {
       long bytes = encodedBytes(request);
@@ -97,7 +97,6 @@ public final class UsageRecorder {
         requests.add(spec, session, request, bytes, clock.wallUs());
       }
     }
-    int replyBytes = session.outbox().lastReplyBytes();
     if (replyBytes >= largeReplyBytes) {
       replies.add(spec, session, request, replyBytes, clock.wallUs());
     }

@@ -31,7 +31,12 @@ public interface CommandObserver {
       boolean failed);
 
   /// The reply to a client's request has just been put into its outbox. Called on its event loop.
-  void answered(CommandSpec spec, Session session, Request request);
+  default void answered(CommandSpec spec, Session session, Request request) {
+    answered(spec, session, request, session.outbox().lastReplyBytes());
+  }
+
+  /// The same for a reply that other members have encoded.
+  void answered(CommandSpec spec, Session session, Request request, int replyBytes);
 
   /// A request is about to follow a route that leads to no member of this node.
   ///

@@ -10,6 +10,7 @@ import io.trivet.server.crossshard.call.PipelineBatcher;
 import io.trivet.server.crossshard.call.SplitQueue;
 import io.trivet.server.dispatch.RemoteRoutes;
 import io.trivet.server.execute.Client;
+import io.trivet.server.execute.CommandObserver;
 import io.trivet.server.execute.RequestState;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -42,6 +43,7 @@ final class Forwarder implements RemoteRoutes {
   private final RemoteHome remoteHome;
   private final KeyVersions versions;
   private final PipelineBatcher batcher;
+  private final ValidatedReads validatedReads;
 
   Forwarder(Client client, LaneLoop lanes, CommandTable commands, LocalShards members) {
     this.client = client;
@@ -55,6 +57,7 @@ final class Forwarder implements RemoteRoutes {
     this.versions = new KeyVersions(client.session(), lanes, pending);
     this.remoteHome = new RemoteHome(client, lanes, pending, ownLane, scripts, versions);
     this.batcher = new PipelineBatcher(client, commands);
+    this.validatedReads = new ValidatedReads(client, lanes, pending);
     client.session().whenTrackingIsSet(this::trackingSet);
     followTracking();
   }
@@ -125,6 +128,11 @@ final class Forwarder implements RemoteRoutes {
           case COPIES -> copyWait.begin(spec, request, route.shards());
           case VERSIONS -> versions.watch(request, route.facts());
         });
+  }
+
+  @Override
+  public boolean startValidatedRead(CommandSpec spec, Request request, CommandObserver observer) {
+    return validatedReads.start(spec, request, observer);
   }
 
   @Override

@@ -102,11 +102,7 @@ final class Gathering {
 
   /// Has each shard execute a request for its own keys.
   private static void byKeys(Asker asker, CommandSpec spec, Request request, ClusterFacts facts) {
-    KeyPartition parts =
-        KeyPartition.of(
-            spec,
-            request,
-            key -> Objects.requireNonNull(facts.ofSlot(facts.rules().slotOf(key))).number());
+    KeyPartition parts = partition(spec, request, facts);
     int count = parts.shards().size();
     Gathering gathering =
         new Gathering(asker, new EncodedMerge(spec), List.of(), parts.order(), count);
@@ -114,6 +110,14 @@ final class Gathering {
       ShardFacts shard = Objects.requireNonNull(facts.shard(parts.shards().get(i)));
       gathering.ask(i, shard, spec, parts.requests().get(i));
     }
+  }
+
+  /// Divides a request by the shards of its keys. The facts must cover all slots.
+  static KeyPartition partition(CommandSpec spec, Request request, ClusterFacts facts) {
+    return KeyPartition.of(
+        spec,
+        request,
+        key -> Objects.requireNonNull(facts.ofSlot(facts.rules().slotOf(key))).number());
   }
 
   private void ask(int part, ShardFacts shard, CommandSpec spec, Request request) {

@@ -1,7 +1,5 @@
 package io.trivet.server.forward;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.trivet.server.execute.RequestState;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
@@ -69,10 +67,8 @@ final class KeyVersions {
   }
 
   private void keep(WholeReply reply) {
-    int length = (int) reply.number();
-    ByteBuf bytes = reply.bytes();
-    List<Transaction.Watched> watches =
-        CrossShardPrefix.decode(Bytes.of(ByteBufUtil.getBytes(bytes, bytes.readerIndex(), length)));
+
+    List<Transaction.Watched> watches = CrossShardPrefix.decode(reply.bulk());
     if (watches == null) {
       session.transaction().loseWatch();
     } else {

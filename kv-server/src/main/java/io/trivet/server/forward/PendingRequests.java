@@ -97,7 +97,8 @@ final class PendingRequests implements Asker {
     return (all == index || allowsFlags()) ? all : index;
   }
 
-  private boolean allowsFlags() {
+  /// Whether all nodes know the flags of the settings.
+  boolean allowsFlags() {
     ClusterMap map = lanes.cluster().facts().map();
     return map != null && map.peerVersion() >= PeerVersions.WITH_LARGE_REQUESTS;
   }
@@ -257,6 +258,12 @@ final class PendingRequests implements Asker {
     Parcel parcel = send(lane, request, settings(), isWrite, answered);
     isAwaited = true;
     return parcel;
+  }
+
+  /// The same for a round of a validated read.
+  void read(ShardFacts shard, Request request, int round, Consumer<WholeReply> answered) {
+    var _ = send(lane(shard), request, settings() | round, false, answered);
+    isAwaited = true;
   }
 
   /// The same for a transaction.

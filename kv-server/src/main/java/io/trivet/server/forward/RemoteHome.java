@@ -120,9 +120,7 @@ final class RemoteHome {
     if (!reply.isArray() || reply.number() <= 0) {
       return null;
     }
-    byte[] key = new byte[(int) reply.number()];
-    reply.bytes().readBytes(key);
-    return Bytes.of(key);
+    return reply.bulk();
   }
 
   private void replied(Lane lane, List<Transaction.Queued> commands, WholeReply reply) {

@@ -1,6 +1,7 @@
 package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
+import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 
 /// A reply that has come as a whole, read from its beginning to its end.
@@ -59,6 +60,13 @@ final class WholeReply {
     String text = bytes.readCharSequence(length, StandardCharsets.ISO_8859_1).toString();
     bytes.skipBytes(2);
     return text;
+  }
+
+  /// Reads a bulk string that is not nil.
+  Bytes bulk() {
+    byte[] content = new byte[(int) number()];
+    bytes.readBytes(content).skipBytes(2);
+    return Bytes.of(content);
   }
 
   /// Copies the next element.

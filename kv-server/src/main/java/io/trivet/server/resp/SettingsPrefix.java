@@ -27,6 +27,16 @@ public final class SettingsPrefix {
   /// The request gets a receipt although it only reads. Persistent: never change, never reuse.
   public static final int READ_RECEIPT = 1 << 21;
 
+  /// The first round of a validated read (ADR 0163). The reply is an array of the keys' versions
+  /// and the result, or nil if the read needs a transaction. Persistent: never change, never reuse.
+  public static final int WITH_VERSIONS = 1 << 22;
+
+  /// Its second round, whose array has no result. Persistent: never change, never reuse.
+  public static final int ONLY_VERSIONS = 1 << 23;
+
+  /// The flags of both rounds.
+  public static final int READ_ROUNDS = WITH_VERSIONS | ONLY_VERSIONS;
+
   private SettingsPrefix() {}
 
   /// A request with the prefix, unless the settings are 0.
@@ -41,7 +51,7 @@ public final class SettingsPrefix {
 
   /// The database among settings.
   public static long database(long settings) {
-    return settings & ~(NO_TOUCH | READ_RECEIPT);
+    return settings & ~(NO_TOUCH | READ_RECEIPT | READ_ROUNDS);
   }
 
   /// The settings that a request from another node names; 0 if it has no prefix.

@@ -105,7 +105,9 @@ public final class ClusterRules {
     if (!usesData) {
       return Route.Local.of(member); // as in Redis, clients may listen to a standby
     }
-    if (wantsPrimary() && keySlot.needsSeveralSlots(spec, request, transaction, slot, rules)) {
+    if (wantsPrimary()
+        && session.identity().readRound() == 0
+        && keySlot.needsSeveralSlots(spec, request, transaction, slot, rules)) {
       member.traffic().countMultiSlot();
     }
     return switch (serving) {

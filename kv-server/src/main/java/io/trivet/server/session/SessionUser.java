@@ -32,6 +32,7 @@ public final class SessionUser {
   private volatile Account account;
   private @Nullable Call awaitedElsewhere;
   private boolean isCrossShard;
+  private int readRound;
 
   SessionUser(Session session, ClientLink link, AccessControl access) {
     this.session = session;
@@ -96,6 +97,11 @@ public final class SessionUser {
     return isCrossShard;
   }
 
+  /// The present request's flag among [SettingsPrefix#READ_ROUNDS], or 0.
+  public int readRound() {
+    return readRound;
+  }
+
   /// Reverses [#admit] for the present request, which is to be read again.
   public Request asReceived(Request admitted) {
     if (behalf == null) {
@@ -105,7 +111,7 @@ public final class SessionUser {
     if (isCrossShard) {
       request = CrossShardPrefix.of(session.transaction().watched(), request);
     }
-    return SettingsPrefix.before(request, settings());
+    return SettingsPrefix.before(request, settings() | readRound);
   }
 
   /// The session's settings for the [SettingsPrefix] of a forwarded request.
@@ -121,6 +127,7 @@ public final class SessionUser {
   private Request applySettings(Request request) {
     long settings = SettingsPrefix.of(request);
     long database = SettingsPrefix.database(settings);
+    readRound = (int) settings & SettingsPrefix.READ_ROUNDS;
     if (database != 0 && database >= session.server().storage().databases()) {
       if (session.inTransaction()) {
         session.dropTransaction();

@@ -3,7 +3,11 @@ package io.trivet.server.failover;
 import static io.trivet.raft.agent.SimWorld.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.raft.AckLevel;
+import io.trivet.raft.CommitPolicy;
+import io.trivet.raft.WritePolicy;
 import io.trivet.testing.TestSeeds;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -26,7 +30,7 @@ final class RuleChangeTest {
               () -> {
                 ledgers.simulation.runWith(
                     () -> {
-                      start(ledgers.cluster, rules);
+                      rules.start();
                       ledgers.simulation.pass(4_000 * MS);
                       rules.stop();
                     },
@@ -43,6 +47,47 @@ final class RuleChangeTest {
     assertThat(changes > 0 || TestSeeds.isReplay()).as("a change was committed").isTrue();
   }
 
+  /// The rules change before a forwarding connection has asked the successor for the receipts.
+  @Tag("simulations")
+  @Test
+  void aFailoverDuringAChangeLeavesNoPlainWriteInDoubt() {
+    TestSeeds.required(4)
+        .forEach(seed -> {
+          SimLedgers ledgers = new SimLedgers(seed, SimPlant.NONE);
+          SimRuleChanges rules = new SimRuleChanges(ledgers.cluster);
+          SimSeeds.run(
+              RuleChangeTest.class,
+              seed,
+              () -> {
+                ledgers.simulation.runWith(
+                    () -> killDuringChange(ledgers, rules), () -> changes += rules.finish());
+                return rules;
+              });
+          assertThat(ledgers.machines.history.requests())
+              .filteredOn(request -> request.accesses.size() == 1)
+              .as("seed %d", seed)
+              .isNotEmpty()
+              .filteredOn(request -> request.error.startsWith("INDOUBT"))
+              .isEmpty();
+        });
+  }
+
+  private static void killDuringChange(SimLedgers ledgers, SimRuleChanges rules) {
+    ledgers.machines.areClientsHeld = true;
+    ledgers.settle(new CommitPolicy(WritePolicy.IN_SYNC, AckLevel.WRITTEN, 1));
+    rules.start();
+    SimMachines machines = ledgers.machines;
+    List<SimServer> primaries =
+        ledgers.groups.stream().map(group -> SimLedgers.primaryOf(group).server()).toList();
+    ledgers.await(
+        "a commit of new rules",
+        () -> primaries.stream().anyMatch(each -> each.storage().keyspace().rules().changes() > 0));
+    SimMachine victim = machines.any();
+    machines.stopFor(victim, 3_000 * MS, victim::killed);
+    ledgers.simulation.pass(3_000 * MS);
+    rules.stop();
+  }
+
   @Tag("simulations")
   @Test
   void movedKeysSurviveRandomFaults() {
@@ -55,8 +100,7 @@ final class RuleChangeTest {
               RuleChangeTest.class,
               seed,
               () -> {
-                cluster.simulation.run(
-                    () -> start(cluster, rules), rules::stop, () -> changes += rules.finish());
+                cluster.simulation.run(rules::start, rules::stop, () -> changes += rules.finish());
                 return rules;
               });
         });
@@ -86,7 +130,7 @@ final class RuleChangeTest {
 
   private static void killPrimaries(SimLedgers ledgers, SimRuleChanges rules) {
     SimMachines machines = ledgers.machines;
-    start(ledgers.cluster, rules);
+    rules.start();
     for (int round = 0; round < 3; round++) {
       machines.areClientsHeld = false;
       ledgers.simulation.pass(300 * MS);
@@ -101,12 +145,5 @@ final class RuleChangeTest {
       ledgers.simulation.pass(2_500 * MS);
     }
     rules.stop();
-  }
-
-  private static void start(SimulatedCluster cluster, SimRuleChanges rules) {
-    cluster.machines.areClientsHeld = true;
-    cluster.awaitRedundancy();
-    cluster.machines.areClientsHeld = false;
-    rules.start();
   }
 }

@@ -119,6 +119,9 @@ final class SimClient {
   }
 
   private SimRequest newRequest(Bytes first) {
+    if (SimRequest.isString(first.toString()) && world.chance(30)) {
+      return new SimRequest(movingKeys.stream().map(SimRequest::read).toList());
+    }
     List<ListAccess> accesses = new ArrayList<>(List.of(anyAccess(first)));
     boolean isOneSlot = cluster != null && !usesNodePort;
     for (int more = world.chance(15) ? 1 + world.random.nextInt(3) : 0; more > 0; more--) {

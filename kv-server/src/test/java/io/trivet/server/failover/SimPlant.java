@@ -43,5 +43,7 @@ enum SimPlant {
   /// A new primary denies the forwarded writes that were applied, so they are resent (I28).
   FORWARDED_WRITE_IS_REPEATED,
   /// A primary executes two forwarded writes in the wrong order (I29).
-  FORWARDED_PIPELINE_IS_REORDERED
+  FORWARDED_PIPELINE_IS_REORDERED,
+  /// A primary reports the same versions in both rounds of every validated read (T15).
+  READ_VERSIONS_NEVER_CHANGE
 }

@@ -9,10 +9,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// A request of a simulated client, and what came of it: one RPUSH or LRANGE, or several in a
-/// MULTI.
+/// MULTI. A key that [#isString] gets APPEND and GET instead, and several such reads are one MGET.
 final class SimRequest {
+  /// Elements of a string are padded to this length.
+  private static final int ELEMENT_BYTES = 10;
+
   /// The reads have their elements once it is acknowledged.
   final List<ListAccess> accesses;
 
@@ -63,10 +67,28 @@ final class SimRequest {
 
   /// How many commands it has, and so how many replies.
   int commands() {
-    return accesses.size() == 1 ? 1 : accesses.size() + (watches ? 3 : 2);
+    return accesses.size() == 1 || isMget() ? 1 : accesses.size() + (watches ? 3 : 2);
+  }
+
+  /// Whether a key stores its elements in a string.
+  static boolean isString(String key) {
+    return key.endsWith(":string");
+  }
+
+  private boolean isMget() {
+    return accesses.size() > 1
+        && accesses.stream()
+            .allMatch(each -> each instanceof ListAccess.Read && isString(each.key()));
   }
 
   void encode(StringBuilder out) {
+    if (isMget()) {
+      encode(
+          out,
+          Stream.concat(Stream.of("MGET"), accesses.stream().map(ListAccess::key))
+              .toArray(String[]::new));
+      return;
+    }
     if (accesses.size() > 1) {
       if (watches) {
         encode(out, "WATCH", accesses.getFirst().key());
@@ -75,6 +97,9 @@ final class SimRequest {
     }
     for (ListAccess access : accesses) {
       switch (access) {
+        case ListAccess.Append(String key, String element) when isString(key) ->
+            encode(out, "APPEND", key, element + ".".repeat(ELEMENT_BYTES - element.length()));
+        case ListAccess.Read(String key, _) when isString(key) -> encode(out, "GET", key);
         case ListAccess.Append(String key, String element) -> encode(out, "RPUSH", key, element);
         case ListAccess.Read(String key, _) -> encode(out, "LRANGE", key, "0", "-1");
       }
@@ -97,7 +122,7 @@ final class SimRequest {
     SimWatch.check(replies.size() == accesses.size(), "I29: %s is answered with %s", this, reply);
     for (int i = 0; i < replies.size(); i++) {
       ListAccess access = accesses.get(i);
-      switch (replies.get(i)) {
+      switch (isString(access.key()) ? asListReply(replies.get(i)) : replies.get(i)) {
         case Integer length when access instanceof ListAccess.Append -> lengths[i] = length;
         case List<?> elements when access instanceof ListAccess.Read -> {
           lengths[i] = elements.size();
@@ -108,6 +133,14 @@ final class SimRequest {
       }
     }
     result = Result.ACKNOWLEDGED;
+  }
+
+  private static Object asListReply(Object reply) {
+    return switch (reply) {
+      case Integer bytes -> bytes / ELEMENT_BYTES;
+      case String value -> ClientHistory.elementsIn(value);
+      default -> reply.equals(SimReplies.NIL) ? List.of() : reply;
+    };
   }
 
   @Override

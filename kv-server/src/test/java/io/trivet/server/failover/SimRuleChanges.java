@@ -22,16 +22,25 @@ final class SimRuleChanges {
 
   private final SimulatedCluster cluster;
   private final SimWorld world;
+  private final List<Bytes> keys;
   private boolean isStopped;
 
   SimRuleChanges(SimulatedCluster cluster) {
+    this(cluster, KEYS);
+  }
+
+  SimRuleChanges(SimulatedCluster cluster, List<Bytes> keys) {
+    this.keys = keys;
     this.cluster = cluster;
     this.world = cluster.world;
   }
 
   void start() {
-    cluster.simulation.start(SimClient.ofMovingKeys(cluster, KEYS));
-    cluster.simulation.start(SimClient.ofMovingKeys(cluster, KEYS));
+    cluster.machines.areClientsHeld = true;
+    cluster.awaitRedundancy();
+    cluster.machines.areClientsHeld = false;
+    cluster.simulation.start(SimClient.ofMovingKeys(cluster, keys));
+    cluster.simulation.start(SimClient.ofMovingKeys(cluster, keys));
     changeLater();
   }
 
@@ -84,7 +93,7 @@ final class SimRuleChanges {
 
   private SimRequest readAll(SimMachine machine) {
     cluster.simulation.pass(500 * MS);
-    SimRequest read = new SimRequest(KEYS.stream().map(SimRequest::read).toList());
+    SimRequest read = new SimRequest(keys.stream().map(SimRequest::read).toList());
     cluster.send(SimulatedCluster.nodePort(machine), read);
     cluster.simulation.await(15_000 * MS, () -> read.isOver, () -> "I37: no reply to " + read);
     return read;

@@ -22,6 +22,9 @@ public final class FaultyForwarding {
   private static final Pattern TWO_APPENDS =
       Pattern.compile("(\\*3\r\n\\$5\r\nRPUSH\r\n\\S+\r\n\\S+\r\n\\S+\r\n)(\\S+\r\n)\\1(\\S+\r\n)");
 
+  /// The start of a reply with versions, whose first byte belongs to the epoch.
+  private static final Pattern VERSIONS = Pattern.compile("\\*[12]\r\n\\$(\\d+)\r\n(?=\0)");
+
   private FaultyForwarding() {}
 
   /// Whether another node forwards requests over this channel.
@@ -37,6 +40,11 @@ public final class FaultyForwarding {
   /// Consecutive appends change places.
   public static PeerProtocol reordering(PeerProtocol real) {
     return with(real, SwappedAppends::new);
+  }
+
+  /// The versions of validated reads are all zero.
+  public static PeerProtocol withConstantVersions(PeerProtocol real) {
+    return with(real, ZeroVersions::new);
   }
 
   private static PeerProtocol with(PeerProtocol real, Supplier<ChannelHandler> bug) {
@@ -62,6 +70,20 @@ public final class FaultyForwarding {
       }
       ctx.write(answer, promise);
       ctx.pipeline().remove(this);
+    }
+  }
+
+  private static final class ZeroVersions extends ChannelOutboundHandlerAdapter {
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+      ByteBuf replies = (ByteBuf) message;
+      VERSIONS
+          .matcher(replies.toString(ISO_8859_1))
+          .results()
+          .forEach(match ->
+              replies.setZero(
+                  replies.readerIndex() + match.end(), Integer.parseInt(match.group(1))));
+      ctx.write(replies, promise);
     }
   }
 

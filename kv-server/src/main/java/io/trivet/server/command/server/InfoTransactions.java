@@ -17,6 +17,7 @@ final class InfoTransactions {
     text.field("cluster_transaction_conflicts", monitor.conflicts());
     text.field("cluster_transaction_fallbacks", monitor.fallbacks());
     text.field("cluster_transaction_batched_requests", monitor.batched());
+    text.field("cluster_transaction_validated_reads", monitor.validatedReads());
     TransactionStats stats = monitor.stats();
     text.field("cluster_transactions_running", stats.running());
     text.field("cluster_transactions_prepared", stats.prepared());

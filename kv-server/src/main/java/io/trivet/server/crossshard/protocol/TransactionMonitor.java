@@ -1,5 +1,7 @@
 package io.trivet.server.crossshard.protocol;
 
+import io.trivet.storage.value.Bytes;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,6 +48,7 @@ public final class TransactionMonitor {
   private final AtomicLong conflicts = new AtomicLong();
   private final AtomicLong fallbacks = new AtomicLong();
   private final AtomicLong batched = new AtomicLong();
+  private final AtomicLong validatedReads = new AtomicLong();
   private final KeyPrefixes prefixes = new KeyPrefixes();
   private final Map<ShardTransactions, TransactionStats> reports = new ConcurrentHashMap<>();
 
@@ -67,6 +70,18 @@ public final class TransactionMonitor {
   /// The completed requests that shared a transaction with those of other clients.
   public long batched() {
     return batched.get();
+  }
+
+  /// The completed requests that needed no reservations.
+  public long validatedReads() {
+    return validatedReads.get();
+  }
+
+  /// Counts such a request.
+  public void countValidatedRead(List<Bytes> keys, long nowMs) {
+    results.merge(Result.COMPLETED, 1L, Long::sum);
+    validatedReads.incrementAndGet();
+    prefixes.add(keys, 1, nowMs);
   }
 
   /// Of the completed requests whose keys were in several shards.
