@@ -241,7 +241,8 @@ final class Lane {
     if (isClosed || !hasUnsent() || connection != null) {
       return;
     }
-    if (target.isObsolete(known)) {
+    // Even an obsolete lane first asks the next primary what became of its writes.
+    if (lost == null && target.isObsolete(known)) {
       handBack(known);
       return;
     }
