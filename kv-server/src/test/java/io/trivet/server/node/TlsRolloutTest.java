@@ -137,7 +137,7 @@ final class TlsRolloutTest {
   }
 
   private void create(String lines) throws Exception {
-    var settings = new TreeMap<>(Map.of(ClusterMap.PEER_VERSION, "3"));
+    var settings = new TreeMap<>(Map.of(ClusterMap.PEER_VERSION, "4"));
     ClusterMap first = new FirstMap(Maps.CLUSTER, cluster.mapNodes(3), settings).empty(1, 2);
     for (int node : NODES) {
       cluster.mapFile(node).write(first);
