@@ -33,6 +33,10 @@ RUN chmod 644 /etc/trivet/kv.conf && cd /usr/local/bin && chmod 755 . docker-ent
     mkdir -m 700 /data /backups && chown 10001:10001 /data /backups && \
     KV_JAVA_OPTS=-XX:AOTMode=on kv --version
 
+# "no" admits all clients without a password, as the redis image does. Test frameworks rely on that.
+ARG PROTECTED_MODE=yes
+RUN echo "protected-mode $PROTECTED_MODE" >>/etc/trivet/kv.conf
+
 USER 10001:10001
 # No WORKDIR: a configuration without dir uses ./data, which must be this volume.
 VOLUME /data

@@ -57,6 +57,7 @@ final class ComposeIT {
         useWithPassword(project);
         project.run("down");
         useAsTheRedisImage(project);
+        useWithTestcontainers(project);
       }
       return null;
     });
@@ -183,6 +184,17 @@ final class ComposeIT {
     } finally {
       project.docker("rm", "--force", "--volumes", name);
     }
+  }
+
+  private static void useWithTestcontainers(ComposeProject project) {
+    // Both would pull further images.
+    project.export("TESTCONTAINERS_RYUK_DISABLED", "true");
+    project.export("TESTCONTAINERS_CHECKS_DISABLE", "true");
+    assertThatThrownBy(() -> project.java(TestcontainersClient.class, ComposeProject.IMAGE))
+        .hasMessageContaining("DENIED");
+    project.run("build", "--build-arg", "PROTECTED_MODE=no", "n1");
+    assertThat(project.java(TestcontainersClient.class, ComposeProject.IMAGE))
+        .contains("counter=1");
   }
 
   /// The engine may move its thread to another network.

@@ -59,6 +59,13 @@ final class ComposeProject implements AutoCloseable {
     return run(List.of("docker"), words);
   }
 
+  /// The same for a main class of the tests.
+  String java(Class<?> main, String... arguments) {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    return run(
+        List.of(java, "-cp", System.getProperty("java.class.path"), main.getName()), arguments);
+  }
+
   private String run(List<String> program, String... words) {
     return Command.run(Command.behind(Command.behind(environment, program), List.of(words)));
   }
