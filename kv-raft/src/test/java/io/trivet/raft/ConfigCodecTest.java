@@ -14,6 +14,9 @@ import io.trivet.raft.Proposal.RaisePeerVersion;
 import io.trivet.raft.Proposal.Release;
 import io.trivet.raft.Proposal.Shrink;
 import io.trivet.raft.group.SplitRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /// Both codecs: what is written is read, and nothing else is.
 final class ConfigCodecTest {
+  private static final Path GOLDEN = Path.of("src/test/resources/configs.golden");
   private static final CommitPolicy STRICT =
       new CommitPolicy(WritePolicy.PRIMARY, AckLevel.SYNCED, 2);
   private static final GroupConfig PAIR = Configs.pair(AckLevel.SYNCED);
@@ -63,6 +67,22 @@ final class ConfigCodecTest {
           Shards.proposal(Shards.PAIR, new RosterChange.Initial(members(), Shards.ALL)),
           Shards.proposal(Shards.PAIR, new RosterChange.Enlist(Shards.voter(Shards.Y))),
           new Force(PAIR.at(), Configs.member(Configs.B), new LogPosition(2, 60)));
+
+  @Test
+  void bytesMatchTheGoldenFile() throws IOException {
+    List<String> lines = new ArrayList<>();
+    CONFIGS.forEach(config -> lines.add(line(config, GroupConfigCodec.encode(config))));
+    PROPOSALS.forEach(proposal -> lines.add(line(proposal, ProposalCodec.encode(proposal))));
+    lines.add(line(SPLIT.shard(), ShardStateCodec.encode(SPLIT.shard())));
+    if (System.getProperty("rewrite") != null) {
+      Files.write(GOLDEN, lines);
+    }
+    assertThat(lines).isEqualTo(Files.readAllLines(GOLDEN));
+  }
+
+  private static String line(Object value, byte[] bytes) {
+    return value.getClass().getSimpleName() + " " + HexFormat.of().formatHex(bytes);
+  }
 
   /// Persistent bytes: a change here is a change of the format.
   @Test

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.CorruptedFrameException;
@@ -21,6 +22,16 @@ class RpcFrameCodecTest {
 
   private static final RpcFrame PING =
       new RpcFrame(RpcMessageType.PING, 41, PingRequest.newBuilder().setSendTimestamp(5).build());
+
+  @Test
+  void requestAndAnswerHaveTheirGoldenBytes() {
+    RpcFrame answer =
+        new RpcFrame(RpcMessageType.ERROR, -1, ErrorResponse.newBuilder().setErrorCode(3).build());
+    assertThat(ByteBufUtil.hexDump(bytes(PING)))
+        .isEqualTo("0000000c" + "0101" + "0000000000000029" + "0805");
+    assertThat(ByteBufUtil.hexDump(bytes(answer)))
+        .isEqualTo("0000000c" + "0240" + "ffffffffffffffff" + "0803");
+  }
 
   @Test
   void frameIsReadAsItWasWritten() {

@@ -135,6 +135,12 @@ final class TransactionCodecTest {
   }
 
   @Test
+  void homeDraftKeyHasItsGoldenBytes() {
+    assertThat(HexFormat.of().formatHex(RecordCodec.homeDraftKey(ID).array()))
+        .isEqualTo("000000038102030405060708f1f2f3f4f5f6f7f8" + "01");
+  }
+
+  @Test
   void everyKindOfMessageAndRecordReadsBack() throws MalformedTransactionException {
     for (TransactionMessage message : messages()) {
       assertThat(decode(encode(message))).isEqualTo(message);

@@ -67,6 +67,14 @@ final class TransactionPortTest {
   }
 
   @Test
+  void framesHaveTheirGoldenBytes() {
+    ByteBuf frames = Unpooled.buffer().writeBytes(Frames.empty());
+    Frames.write(abort(7), frames);
+    assertThat(ByteBufUtil.hexDump(frames))
+        .isEqualTo("00000000" + "00000016" + "04" + "00000001" + "00".repeat(15) + "07" + "00");
+  }
+
+  @Test
   void messagesArriveOnceAndInOrderAndRepliesComeBack() throws Exception {
     open(null);
     Primary home = serve(1, 1, 1);
