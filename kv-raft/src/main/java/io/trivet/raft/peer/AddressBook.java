@@ -8,7 +8,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
@@ -30,6 +29,8 @@ import java.util.function.Consumer;
 public final class AddressBook {
   private static final int MAGIC = 0x54_52_56_41; // TRVA
   private static final int MOST_BYTES = 1 << 20;
+  private static final FrameSpec ANSWER =
+      new FrameSpec("address book", 0, MOST_BYTES - Integer.BYTES);
   private static final int SILENT_SECONDS = 5;
 
   private AddressBook() {}
@@ -57,7 +58,7 @@ public final class AddressBook {
         .pipeline()
         .addLast(
             new ReadTimeoutHandler(SILENT_SECONDS),
-            new LengthFieldBasedFrameDecoder(MOST_BYTES, 0, Integer.BYTES, 0, Integer.BYTES),
+            FrameDecoder.of(ANSWER, ByteBuf::retain),
             new Reader(text -> {
               answered.accept(parse(text));
               var _ = channel.close();
