@@ -265,7 +265,7 @@ final class NettyRpcClient implements RpcClient {
     channel
         .pipeline()
         .addLast(
-            new RpcFrameDecoder(),
+            RpcFrame.decoder(),
             new RpcFrameEncoder(),
             new RpcClientHandler(transport.events(), transport.greetings()));
   }

@@ -91,7 +91,7 @@ public final class RaftPort implements AutoCloseable {
   /// What the peer port speaks with the Raft members of other nodes: a connection begins with the
   /// length of a message.
   public PeerProtocol protocol() {
-    return new PeerProtocol(RpcFrameDecoder::isLength, this::accept);
+    return new PeerProtocol(RpcFrame.SPEC::allows, this::accept);
   }
 
   /// What the members go by in waiting for each other; nothing is known until somebody sets it.
@@ -166,7 +166,7 @@ public final class RaftPort implements AutoCloseable {
         .pipeline()
         .addLast(
             new ReadTimeoutHandler(SILENT_SECONDS),
-            new RpcFrameDecoder(),
+            RpcFrame.decoder(),
             new RpcFrameEncoder(),
             new RpcServerHandler(channel, processors, closedListeners, transport, logEnds));
   }

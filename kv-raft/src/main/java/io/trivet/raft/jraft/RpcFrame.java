@@ -1,6 +1,10 @@
 package io.trivet.raft.jraft;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.netty.buffer.ByteBuf;
+import io.trivet.raft.peer.FrameDecoder;
+import io.trivet.raft.peer.FrameSpec;
 
 /// One message on the peer port.
 ///
@@ -27,4 +31,34 @@ record RpcFrame(RpcMessageType type, long requestId, Message body) {
   static final int MAX_BODY_BYTES = 1 << 20;
   static final int KIND_REQUEST = 1;
   static final int KIND_ANSWER = 2;
+  static final FrameSpec SPEC = new FrameSpec("Raft", HEADER_BYTES, HEADER_BYTES + MAX_BODY_BYTES);
+
+  /// A handler that reads the frames of one connection.
+  static FrameDecoder decoder() {
+    return FrameDecoder.of(SPEC, RpcFrame::parse);
+  }
+
+  private static RpcFrame parse(ByteBuf bytes) {
+    int kind = bytes.readByte();
+    int number = bytes.readUnsignedByte();
+    RpcMessageType type = RpcMessageType.of(number);
+    if (type == null) {
+      throw SPEC.malformed("a message of type " + number);
+    }
+    if (kind != (type.isRequest() ? KIND_REQUEST : KIND_ANSWER)) {
+      throw SPEC.malformed("%s of kind %d".formatted(type, kind));
+    }
+    long requestId = bytes.readLong();
+    return new RpcFrame(type, requestId, parseBody(type, bytes));
+  }
+
+  private static Message parseBody(RpcMessageType type, ByteBuf bytes) {
+    byte[] body = new byte[bytes.readableBytes()];
+    bytes.readBytes(body);
+    try {
+      return type.prototype().getParserForType().parseFrom(body);
+    } catch (InvalidProtocolBufferException e) {
+      throw SPEC.malformed("%s of %d bytes: %s".formatted(type, body.length, e.getMessage()));
+    }
+  }
 }

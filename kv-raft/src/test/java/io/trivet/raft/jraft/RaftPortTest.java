@@ -13,6 +13,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.trivet.raft.peer.FrameDecoder;
 import io.trivet.raft.peer.FreePort;
 import io.trivet.raft.peer.PeerPort;
 import io.trivet.raft.peer.PeerProtocol;
@@ -175,7 +176,7 @@ class RaftPortTest {
       assertThat(socket.getInputStream().readNBytes(5)).asString(US_ASCII).isEqualTo("ABCDE");
       Channel channel = taken.take();
       assertThat(channel.pipeline().get(ReadTimeoutHandler.class)).isNull();
-      assertThat(channel.pipeline().get(RpcFrameDecoder.class)).isNull();
+      assertThat(channel.pipeline().get(FrameDecoder.class)).isNull();
       assertPong();
     }
   }

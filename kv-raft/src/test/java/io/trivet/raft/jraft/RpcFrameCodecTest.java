@@ -116,7 +116,7 @@ class RpcFrameCodecTest {
       try {
         reader.writeInbound(Unpooled.wrappedBuffer(garbage));
       } catch (CorruptedFrameException e) {
-        assertThat(e).hasMessageContaining("not a message of a peer");
+        assertThat(e).hasMessageContaining("malformed Raft message");
       }
       reader.finishAndReleaseAll();
     }
@@ -151,6 +151,6 @@ class RpcFrameCodecTest {
   }
 
   private static EmbeddedChannel reader() {
-    return new EmbeddedChannel(new RpcFrameDecoder());
+    return new EmbeddedChannel(RpcFrame.decoder());
   }
 }
