@@ -9,6 +9,7 @@ import io.trivet.raft.PeerVersions;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MalformedMapException;
 import io.trivet.raft.map.MapText;
+import io.trivet.raft.peer.FrameDecoder;
 import io.trivet.server.view.NodeLinkFacts;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +24,7 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
   private static final long LAG_NS = TimeUnit.SECONDS.toNanos(2);
 
   private final Channel channel;
-  private final TalkDecoder decoder;
+  private final FrameDecoder decoder;
   private final NodeTalk talk;
   private final boolean isMember;
   private final long sinceMs;
@@ -34,7 +35,7 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
   /// Since when the other node's map has been older; null while it is not.
   private @Nullable Long behindSinceNs;
 
-  HearingLink(Channel channel, TalkDecoder decoder, NodeTalk talk, boolean isMember) {
+  HearingLink(Channel channel, FrameDecoder decoder, NodeTalk talk, boolean isMember) {
     this.channel = channel;
     this.decoder = decoder;
     this.talk = talk;
@@ -43,7 +44,7 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
   }
 
   NodeLinkFacts facts(NodeId speaker) {
-    return new NodeLinkFacts(false, speaker, sinceMs, TalkDecoder.unsentBytes(channel));
+    return new NodeLinkFacts(false, speaker, sinceMs, GossipCodec.unsentBytes(channel));
   }
 
   /// The peer version of the connection; none until the other node has answered the welcome.
@@ -94,7 +95,7 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
     } else {
       node = hello.node();
       decoder.trust();
-      TalkDecoder.send(channel, new TalkMessage.Welcome(talk.transport().greetings().own()));
+      GossipCodec.send(channel, new TalkMessage.Welcome(talk.transport().greetings().own()));
       talk.joined(hello.node(), this);
     }
   }
@@ -108,7 +109,7 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
 
   private void answer(NodeId seeker) {
     channel
-        .writeAndFlush(TalkDecoder.encode(talk.mapFor(channel, seeker)))
+        .writeAndFlush(GossipCodec.encode(talk.mapFor(channel, seeker)))
         .addListener(ChannelFutureListener.CLOSE);
   }
 
@@ -120,14 +121,14 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
     if (map == null || map.version() <= theirs) {
       behindSinceNs = null;
       if (map == null || (map.version() < theirs && talk.mayAskFor(theirs))) {
-        TalkDecoder.send(channel, new TalkMessage.Want());
+        GossipCodec.send(channel, new TalkMessage.Want());
       }
       return;
     }
     long sinceNs = Objects.requireNonNullElse(behindSinceNs, nowNs);
     behindSinceNs = sinceNs;
     if (nowNs - sinceNs > LAG_NS || !talk.isSparse() || !talk.reaches(speaker)) {
-      TalkDecoder.send(channel, new TalkMessage.Newest(MapText.encode(map)));
+      GossipCodec.send(channel, new TalkMessage.Newest(MapText.encode(map)));
     }
   }
 

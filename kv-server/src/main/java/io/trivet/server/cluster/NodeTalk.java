@@ -14,6 +14,7 @@ import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapOutcome;
 import io.trivet.raft.map.MapQuorum;
 import io.trivet.raft.map.MapText;
+import io.trivet.raft.peer.FrameDecoder;
 import io.trivet.raft.peer.PeerPulse;
 import io.trivet.raft.peer.PeerPulse.Contact;
 import io.trivet.raft.peer.PeerTls;
@@ -59,7 +60,7 @@ public final class NodeTalk implements AutoCloseable {
   /// Outside of the heap, so that a socket takes it as it is.
   private static final ByteBuf BEAT =
       Unpooled.unreleasableBuffer(
-          Unpooled.directBuffer().writeBytes(TalkDecoder.encode(new TalkMessage.Beat(List.of()))));
+          Unpooled.directBuffer().writeBytes(GossipCodec.encode(new TalkMessage.Beat(List.of()))));
 
   private final PeerTransport transport;
   private final @Nullable PeerTls tls;
@@ -161,7 +162,7 @@ public final class NodeTalk implements AutoCloseable {
         next.keepers().stream()
             .map(spoken::get)
             .filter(Objects::nonNull)
-            .forEach(link -> link.say(TalkDecoder.encode(proposal)));
+            .forEach(link -> link.say(GossipCodec.encode(proposal)));
       }
     });
   }
@@ -209,7 +210,7 @@ public final class NodeTalk implements AutoCloseable {
   public void sendControl(NodeId to, String text) {
     SpeakingLink link = spoken.get(to);
     if (link != null && !isClosed) {
-      loop.execute(() -> link.say(TalkDecoder.encode(new TalkMessage.Control(text))));
+      loop.execute(() -> link.say(GossipCodec.encode(new TalkMessage.Control(text))));
     }
   }
 
@@ -260,10 +261,10 @@ public final class NodeTalk implements AutoCloseable {
   ///
   /// @param isMember false if it may only ask for the map
   void accept(Channel channel, boolean isMember) {
-    TalkDecoder decoder = new TalkDecoder(true);
+    FrameDecoder decoder = GossipCodec.acceptorDecoder();
     channel
         .pipeline()
-        .addLast(TalkDecoder.silence(), decoder, new HearingLink(channel, decoder, this, isMember));
+        .addLast(GossipCodec.silence(), decoder, new HearingLink(channel, decoder, this, isMember));
   }
 
   /// Over whose connections this node and the one with a peer port speak. Threads: any.
@@ -341,7 +342,7 @@ public final class NodeTalk implements AutoCloseable {
     }
     SpeakingLink back = spoken.get(node);
     if (back != null && !isClosed) { // it may have begun just now; this connects, too
-      back.say(TalkDecoder.encode(state()));
+      back.say(GossipCodec.encode(state()));
     }
   }
 
@@ -392,7 +393,7 @@ public final class NodeTalk implements AutoCloseable {
     if (there != null && !state.unheard().isEmpty() && isWell.getAsBoolean()) {
       TalkMessage.Beat asked = reports(Set.copyOf(state.unheard())::contains);
       if (!asked.reports().isEmpty()) {
-        there.say(TalkDecoder.encode(asked));
+        there.say(GossipCodec.encode(asked));
       }
     }
   }
@@ -474,7 +475,7 @@ public final class NodeTalk implements AutoCloseable {
     beats.beat(isWarning);
     if (isHealthy) {
       boolean hasReports = beatCount++ % BEATS_PER_REPORT == 0 && !isSparse();
-      ByteBuf beat = hasReports ? TalkDecoder.encode(reports(_ -> true)) : BEAT;
+      ByteBuf beat = hasReports ? GossipCodec.encode(reports(_ -> true)) : BEAT;
       spoken.forEach((node, link) -> {
         if (partners.contains(node)) {
           link.beat(beat);
@@ -488,7 +489,7 @@ public final class NodeTalk implements AutoCloseable {
     ClusterMap map = isActive || isWarning ? table.facts().map() : null;
     isWarning = isActive;
     if (map != null && map.peerVersion() >= PeerVersions.WITH_LARGE_REQUESTS) {
-      ByteBuf warning = TalkDecoder.encode(new TalkMessage.PauseWarning(isActive));
+      ByteBuf warning = GossipCodec.encode(new TalkMessage.PauseWarning(isActive));
       spoken.values().forEach(link -> link.beat(warning));
       warning.release();
     }
@@ -513,7 +514,7 @@ public final class NodeTalk implements AutoCloseable {
     addresses.heard(table.self(), addresses.moved());
     table.look();
     if (!isClosed && !spoken.isEmpty()) {
-      ByteBuf state = TalkDecoder.encode(state(own));
+      ByteBuf state = GossipCodec.encode(state(own));
       spoken.values().forEach(link -> link.say(state.retainedDuplicate()));
       state.release();
     }

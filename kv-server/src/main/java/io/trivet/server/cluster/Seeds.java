@@ -189,7 +189,7 @@ public final class Seeds {
   }
 
   private TalkMessage answer(Socket socket, @Nullable SeedHandshake handshake) throws IOException {
-    ByteBuf question = TalkDecoder.first(new TalkMessage.Seek(self));
+    ByteBuf question = GossipCodec.first(new TalkMessage.Seek(self));
     try {
       question.readBytes(socket.getOutputStream(), question.readableBytes());
       DataInputStream in =
@@ -197,9 +197,9 @@ public final class Seeds {
               handshake == null
                   ? socket.getInputStream()
                   : new ByteArrayInputStream(
-                      handshake.reply(Integer.BYTES + TalkDecoder.MAX_BYTES)));
+                      handshake.reply(Integer.BYTES + GossipCodec.MAX_BYTES)));
       int length = in.readInt();
-      if (length <= 0 || length > TalkDecoder.MAX_BYTES) {
+      if (length <= 0 || length > GossipCodec.MAX_BYTES) {
         throw new IOException(NO_NODE);
       }
       byte[] text = new byte[length];

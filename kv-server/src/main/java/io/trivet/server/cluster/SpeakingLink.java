@@ -50,7 +50,7 @@ final class SpeakingLink {
             talk.transport(),
             InetSocketAddress.createUnresolved(node.peer().host(), node.peer().port()),
             CONNECT_MS,
-            channel -> channel.pipeline().addLast(new TalkDecoder(false), new Answers()),
+            channel -> channel.pipeline().addLast(GossipCodec.connectorDecoder(), new Answers()),
             this::greet);
   }
 
@@ -70,7 +70,7 @@ final class SpeakingLink {
       bytes.release();
       var _ = link.connect();
     } else {
-      TalkDecoder.send(channel, bytes);
+      GossipCodec.send(channel, bytes);
     }
   }
 
@@ -80,7 +80,7 @@ final class SpeakingLink {
   void beat(ByteBuf bytes) {
     Channel channel = link.channel();
     if (channel != null) {
-      TalkDecoder.send(channel, bytes.retainedDuplicate());
+      GossipCodec.send(channel, bytes.retainedDuplicate());
     }
   }
 
@@ -108,7 +108,7 @@ final class SpeakingLink {
     Channel channel = link.channel();
     return channel == null
         ? null
-        : new NodeLinkFacts(true, node.id(), sinceMs, TalkDecoder.unsentBytes(channel));
+        : new NodeLinkFacts(true, node.id(), sinceMs, GossipCodec.unsentBytes(channel));
   }
 
   void close() {
@@ -123,13 +123,13 @@ final class SpeakingLink {
       sinceNs = clock.monotonicNs();
       greetings().talks(node.peer(), greetings().own().oldest()); // it may have another one now
       TalkMessage hello = new TalkMessage.Hello(map.clusterId(), talk.table().self());
-      TalkDecoder.send(channel, TalkDecoder.first(hello));
-      TalkDecoder.send(channel, talk.state());
+      GossipCodec.send(channel, GossipCodec.first(hello));
+      GossipCodec.send(channel, talk.state());
     }
   }
 
   private void welcomed(Channel channel, PeerVersions told) {
-    TalkDecoder.send(channel, new TalkMessage.Versions(greetings().own()));
+    GossipCodec.send(channel, new TalkMessage.Versions(greetings().own()));
     int version = greetings().settle(channel, told);
     if (version == PeerVersions.NONE) {
       var _ = channel.close();
@@ -151,7 +151,7 @@ final class SpeakingLink {
       switch (answer) {
         case TalkMessage.Welcome(PeerVersions told) -> welcomed(ctx.channel(), told);
         case TalkMessage.Want() when map != null ->
-            TalkDecoder.send(ctx.channel(), new TalkMessage.Newest(MapText.encode(map)));
+            GossipCodec.send(ctx.channel(), new TalkMessage.Newest(MapText.encode(map)));
         case TalkMessage.Newest(String text) -> talk.offer(text);
         default -> close(ctx, "it sent an unexpected message");
       }

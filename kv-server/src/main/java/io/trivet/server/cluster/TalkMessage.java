@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// epoch of each, those whose standby can be read there, those whose primary it asks for as their
 /// preferred node and the children whose split is committed (both from peer version 3 on), tenures
 /// of others whose port the sender does not reach ([PortWatch]), and where clients reach it, if its
-/// map says otherwise ([AddressWatch]). See [TalkDecoder] for how messages lie in a connection.
+/// map says otherwise ([AddressWatch]). See [GossipCodec] for how messages lie in a connection.
 ///
 /// Persistent: never change, never reuse. FORMAT stays 1: the greeting is the same in all peer
 /// versions.

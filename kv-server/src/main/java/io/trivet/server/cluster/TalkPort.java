@@ -13,12 +13,12 @@ public final class TalkPort {
 
   /// What the peer port speaks with other nodes.
   public PeerProtocol protocol() {
-    return PeerProtocol.of(TalkDecoder.MAGIC, channel -> accept(channel, true));
+    return PeerProtocol.of(GossipCodec.MAGIC, channel -> accept(channel, true));
   }
 
   /// What it speaks with nodes that have no map: they may ask for it, and nothing else.
   public PeerProtocol seedProtocol() {
-    return PeerProtocol.forSeeking(TalkDecoder.MAGIC, channel -> accept(channel, false));
+    return PeerProtocol.forSeeking(GossipCodec.MAGIC, channel -> accept(channel, false));
   }
 
   /// From now on other nodes are heard.

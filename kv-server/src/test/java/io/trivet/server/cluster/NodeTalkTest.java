@@ -346,7 +346,7 @@ final class NodeTalkTest {
             List.of("hello 1 " + Maps.CLUSTER + " n1"), // that is this node
             List.of("state 1 1:1"),
             List.of("hello 1 x"),
-            List.of("x".repeat(TalkDecoder.MAX_HELLO_BYTES + 1)),
+            List.of("x".repeat(GossipCodec.MAX_HELLO_BYTES + 1)),
             List.of(hello, hello),
             List.of("seek 2 n2"),
             List.of(hello, "seek 1 n3"),

@@ -3,13 +3,11 @@ package io.trivet.server.cluster;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.trivet.raft.peer.FrameDecoder;
+import io.trivet.raft.peer.FrameSpec;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The bytes of [TalkMessage]s. Whoever connects begins with [#MAGIC]; then messages follow, in
@@ -22,12 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///  +----------+------------------+
 /// ```
 ///
-/// Bytes that are no message end in a CorruptedFrameException, and all further ones are dropped:
-/// whoever owns the channel closes it. Memory is taken for what arrived, never for what a length
-/// promises.
-///
 /// Threads: the event loop of its channel.
-final class TalkDecoder extends ByteToMessageDecoder {
+final class GossipCodec {
   /// `TVNT`: what a connection begins with.
   static final int MAGIC = 0x54564E54;
 
@@ -37,26 +31,37 @@ final class TalkDecoder extends ByteToMessageDecoder {
   /// A map with as many shards as there are slots has about 1 MiB.
   static final int MAX_BYTES = 4 << 20;
 
+  private static final FrameSpec SPEC = new FrameSpec("gossip", 1, MAX_BYTES);
   private static final int SILENT_SECONDS = 5;
-
-  private int maxBytes;
-  private boolean wantsMagic;
-  private boolean isBroken;
 
   /// Most messages are the same as the one before.
   private String lastText = "";
 
   private @Nullable TalkMessage last;
 
-  /// @param isAccepted whether the other end began the connection
-  TalkDecoder(boolean isAccepted) {
-    this.wantsMagic = isAccepted;
-    this.maxBytes = isAccepted ? MAX_HELLO_BYTES : MAX_BYTES;
+  private GossipCodec() {}
+
+  /// A handler that reads a connection which the other end has opened.
+  static FrameDecoder acceptorDecoder() {
+    return FrameDecoder.accepting(SPEC, MAGIC, MAX_HELLO_BYTES, new GossipCodec()::parse);
   }
 
-  /// The other end is known: messages of all lengths may come.
-  void trust() {
-    maxBytes = MAX_BYTES;
+  /// A handler that reads a connection which this node has opened.
+  static FrameDecoder connectorDecoder() {
+    return FrameDecoder.of(SPEC, new GossipCodec()::parse);
+  }
+
+  private TalkMessage parse(ByteBuf content) {
+    String text = content.toString(StandardCharsets.UTF_8);
+    try {
+      if (last == null || !text.equals(lastText)) {
+        last = TalkMessage.decode(text);
+        lastText = text;
+      }
+      return last;
+    } catch (IllegalArgumentException e) {
+      throw SPEC.malformed("'" + text.lines().findFirst().orElse("") + "'");
+    }
   }
 
   /// Closes a connection over which nothing has come for some seconds: the other end is gone, or
@@ -89,44 +94,5 @@ final class TalkDecoder extends ByteToMessageDecoder {
   static ByteBuf encode(TalkMessage message) {
     byte[] text = TalkMessage.encode(message).getBytes(StandardCharsets.UTF_8);
     return Unpooled.wrappedBuffer(Unpooled.copyInt(text.length), Unpooled.wrappedBuffer(text));
-  }
-
-  @Override
-  protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-    if (isBroken) {
-      in.skipBytes(in.readableBytes());
-      return;
-    }
-    if (in.readableBytes() < Integer.BYTES) {
-      return;
-    }
-    int first = in.getInt(in.readerIndex());
-    if (wantsMagic) {
-      require(first == MAGIC, "it begins with " + Integer.toHexString(first));
-      wantsMagic = false;
-      in.skipBytes(Integer.BYTES);
-      return;
-    }
-    require(first > 0 && first <= maxBytes, "a message of " + first + " bytes");
-    if (in.readableBytes() < Integer.BYTES + first) {
-      return;
-    }
-    String text = in.skipBytes(Integer.BYTES).readString(first, StandardCharsets.UTF_8);
-    try {
-      if (last == null || !text.equals(lastText)) {
-        last = TalkMessage.decode(text);
-        lastText = text;
-      }
-      out.add(last);
-    } catch (IllegalArgumentException e) {
-      require(false, "'" + text.lines().findFirst().orElse("") + "'");
-    }
-  }
-
-  private void require(boolean holds, String whatIsWrong) {
-    if (!holds) {
-      isBroken = true;
-      throw new CorruptedFrameException("an invalid gossip message: " + whatIsWrong);
-    }
   }
 }

@@ -9,13 +9,14 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.DecoderException;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.peer.FrameDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /// The bytes of what nodes say to each other.
-final class TalkDecoderTest {
+final class GossipCodecTest {
   private static final TalkMessage HELLO = new TalkMessage.Hello("c0ffee", new NodeId("n1"));
 
   private static final List<TalkMessage> MESSAGES =
@@ -60,7 +61,7 @@ final class TalkDecoderTest {
             "pause 0",
             "want",
             "map\ntrivet-map 1\nzone å\n");
-    ByteBuf first = TalkDecoder.first(new TalkMessage.Want());
+    ByteBuf first = GossipCodec.first(new TalkMessage.Want());
     assertThat(ByteBufUtil.hexDump(first)).isEqualTo("54564e54" + "00000004" + "77616e74");
     first.release();
   }
@@ -70,7 +71,7 @@ final class TalkDecoderTest {
     SplittableRandom random = new SplittableRandom(1);
     byte[] bytes = conversation();
     for (int round = 0; round < 200; round++) {
-      TalkDecoder decoder = new TalkDecoder(true);
+      FrameDecoder decoder = GossipCodec.acceptorDecoder();
       EmbeddedChannel channel = new EmbeddedChannel(decoder);
       for (int from = 0; from < bytes.length; ) {
         int to = Math.min(bytes.length, from + 1 + random.nextInt(30));
@@ -91,13 +92,13 @@ final class TalkDecoderTest {
       for (int change = 0; change <= random.nextInt(3); change++) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
       }
-      EmbeddedChannel channel = new EmbeddedChannel(new TalkDecoder(true));
+      EmbeddedChannel channel = new EmbeddedChannel(GossipCodec.acceptorDecoder());
       try {
         channel.writeInbound(Unpooled.wrappedBuffer(bytes));
       } catch (DecoderException e) {
         refused++;
         int before = channel.inboundMessages().size();
-        channel.writeInbound(TalkDecoder.encode(HELLO));
+        channel.writeInbound(GossipCodec.encode(HELLO));
         assertThat(channel.inboundMessages()).as("read behind the end").hasSize(before);
       }
       assertThat(read(channel)).hasSizeLessThanOrEqualTo(MESSAGES.size() + 1);
@@ -107,9 +108,9 @@ final class TalkDecoderTest {
   }
 
   private static byte[] conversation() {
-    ByteBuf all = Unpooled.buffer().writeInt(TalkDecoder.MAGIC);
+    ByteBuf all = Unpooled.buffer().writeInt(GossipCodec.MAGIC);
     for (TalkMessage message : MESSAGES) {
-      ByteBuf bytes = TalkDecoder.encode(message);
+      ByteBuf bytes = GossipCodec.encode(message);
       all.writeBytes(bytes);
       bytes.release();
     }
