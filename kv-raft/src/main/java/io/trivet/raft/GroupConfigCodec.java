@@ -1,5 +1,23 @@
 package io.trivet.raft;
 
+import static io.trivet.raft.ConfigFields.readEpoch;
+import static io.trivet.raft.ConfigFields.readInSync;
+import static io.trivet.raft.ConfigFields.readLease;
+import static io.trivet.raft.ConfigFields.readNode;
+import static io.trivet.raft.ConfigFields.readPeerVersion;
+import static io.trivet.raft.ConfigFields.readPolicy;
+import static io.trivet.raft.ConfigFields.readPosition;
+import static io.trivet.raft.ConfigFields.readReports;
+import static io.trivet.raft.ConfigFields.readVersion;
+import static io.trivet.raft.ConfigFields.writeInSync;
+import static io.trivet.raft.ConfigFields.writeNode;
+import static io.trivet.raft.ConfigFields.writePolicy;
+import static io.trivet.raft.ConfigFields.writePosition;
+import static io.trivet.raft.ConfigFields.writeReports;
+import static io.trivet.raft.ConfigFields.writeVersion;
+
+import io.trivet.raft.field.FieldReader;
+import io.trivet.raft.field.FieldWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +55,10 @@ public final class GroupConfigCodec {
   private GroupConfigCodec() {}
 
   public static byte[] encode(GroupConfig config) {
+    return ConfigFields.encode(fields -> write(fields, config));
+  }
+
+  private static void write(FieldWriter fields, GroupConfig config) {
     NodeId primary = config.primary();
     NodeId successor = config.successor();
     ShardState shard = config.shard();
@@ -50,49 +72,45 @@ public final class GroupConfigCodec {
             | (config.resume().epoch() == 0 ? 0 : HAS_RESUMED)
             | (config.resume().reports().isEmpty() ? 0 : HAS_REPORTS)
             | (moreFlags == 0 ? 0 : HAS_MORE_FLAGS);
-    FieldWriter fields =
-        new FieldWriter()
-            .int8(FORMAT)
-            .int8(flags)
-            .version(config.at())
-            .policy(config.policy())
-            .position(config.floor())
-            .inSync(config.inSync());
+    fields.u8(FORMAT).u8(flags);
+    writeVersion(fields, config.at());
+    writePolicy(fields, config.policy());
+    writePosition(fields, config.floor());
+    writeInSync(fields, config.inSync());
     if (primary != null) {
-      fields.node(primary);
+      writeNode(fields, primary);
     }
     if (config.forcedEpoch() != 0) {
-      fields.epoch(config.forcedEpoch());
+      fields.u32(config.forcedEpoch());
     }
     if (config.leaseMs() != GroupConfig.USUAL_LEASE_MS) {
-      fields.lease(config.leaseMs());
+      fields.u32(config.leaseMs());
     }
     if (config.peerVersion() != PeerVersions.FIRST) {
-      fields.int8(config.peerVersion());
+      fields.u8(config.peerVersion());
     }
     if (config.resume().epoch() != 0) {
-      fields.epoch(config.resume().epoch());
+      fields.u32(config.resume().epoch());
     }
     if (!config.resume().reports().isEmpty()) {
-      fields.reports(config.resume().reports());
+      writeReports(fields, config.resume().reports());
     }
     if (moreFlags != 0) {
-      fields.int8(moreFlags);
+      fields.u8(moreFlags);
     }
     if (successor != null) {
-      fields.node(successor);
+      writeNode(fields, successor);
     }
     if (shard != null) {
       ShardCodec.writeState(fields, shard);
     }
-    return fields.toBytes();
   }
 
   /// Reads what [#encode] wrote.
   ///
   /// @throws MalformedConfigException if it did not
   public static GroupConfig decode(byte[] bytes) throws MalformedConfigException {
-    FieldReader fields = new FieldReader(bytes);
+    FieldReader<MalformedConfigException> fields = ConfigFields.reader(bytes);
     try {
       return read(fields);
     } catch (IllegalArgumentException e) {
@@ -100,32 +118,34 @@ public final class GroupConfigCodec {
     }
   }
 
-  private static GroupConfig read(FieldReader fields) throws MalformedConfigException {
-    int format = fields.int8();
+  private static GroupConfig read(FieldReader<MalformedConfigException> fields)
+      throws MalformedConfigException {
+    int format = fields.u8();
     if (format != FORMAT) {
       throw fields.malformed("configuration of format " + format);
     }
-    int flags = fields.int8();
-    ConfigVersion at = fields.version();
-    CommitPolicy policy = fields.policy();
-    LogPosition floor = fields.position();
-    InSyncSet inSync = fields.inSync();
-    @Nullable NodeId primary = (flags & HAS_PRIMARY) == 0 ? null : fields.node();
-    int forcedEpoch = (flags & HAS_FORCED) == 0 ? 0 : fields.epoch();
-    int leaseMs = (flags & HAS_LEASE) == 0 ? GroupConfig.USUAL_LEASE_MS : fields.lease();
+    int flags = fields.u8();
+    ConfigVersion at = readVersion(fields);
+    CommitPolicy policy = readPolicy(fields);
+    LogPosition floor = readPosition(fields);
+    InSyncSet inSync = readInSync(fields);
+    @Nullable NodeId primary = (flags & HAS_PRIMARY) == 0 ? null : readNode(fields);
+    int forcedEpoch = (flags & HAS_FORCED) == 0 ? 0 : readEpoch(fields);
+    int leaseMs = (flags & HAS_LEASE) == 0 ? GroupConfig.USUAL_LEASE_MS : readLease(fields);
     if ((flags & HAS_LEASE) != 0 && leaseMs == GroupConfig.USUAL_LEASE_MS) {
       throw fields.malformed("the usual lease as another one");
     }
-    int peerVersion = (flags & HAS_PEER_VERSION) == 0 ? PeerVersions.FIRST : fields.peerVersion();
-    int resumedEpoch = (flags & HAS_RESUMED) == 0 ? 0 : fields.epoch();
-    List<CopyReport> reports = (flags & HAS_REPORTS) == 0 ? List.of() : fields.reports();
+    int peerVersion =
+        (flags & HAS_PEER_VERSION) == 0 ? PeerVersions.FIRST : readPeerVersion(fields);
+    int resumedEpoch = (flags & HAS_RESUMED) == 0 ? 0 : readEpoch(fields);
+    List<CopyReport> reports = (flags & HAS_REPORTS) == 0 ? List.of() : readReports(fields);
     int moreFlags = (flags & HAS_MORE_FLAGS) == 0 ? 0 : fields.choice(HAS_SUCCESSOR | HAS_SHARD);
     if ((flags & HAS_MORE_FLAGS) != 0 && moreFlags == 0) {
       throw fields.malformed("an empty second byte of flags");
     }
-    @Nullable NodeId successor = (moreFlags & HAS_SUCCESSOR) == 0 ? null : fields.node();
+    @Nullable NodeId successor = (moreFlags & HAS_SUCCESSOR) == 0 ? null : readNode(fields);
     @Nullable ShardState shard = (moreFlags & HAS_SHARD) == 0 ? null : ShardCodec.readState(fields);
-    fields.end();
+    fields.requireEnd();
     return new GroupConfig(
         at,
         primary,

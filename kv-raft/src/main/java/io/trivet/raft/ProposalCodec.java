@@ -1,5 +1,23 @@
 package io.trivet.raft;
 
+import static io.trivet.raft.ConfigFields.readCopy;
+import static io.trivet.raft.ConfigFields.readEpoch;
+import static io.trivet.raft.ConfigFields.readInSync;
+import static io.trivet.raft.ConfigFields.readLease;
+import static io.trivet.raft.ConfigFields.readMember;
+import static io.trivet.raft.ConfigFields.readNode;
+import static io.trivet.raft.ConfigFields.readPeerVersion;
+import static io.trivet.raft.ConfigFields.readPolicy;
+import static io.trivet.raft.ConfigFields.readPosition;
+import static io.trivet.raft.ConfigFields.readVersion;
+import static io.trivet.raft.ConfigFields.writeCopy;
+import static io.trivet.raft.ConfigFields.writeInSync;
+import static io.trivet.raft.ConfigFields.writeMember;
+import static io.trivet.raft.ConfigFields.writeNode;
+import static io.trivet.raft.ConfigFields.writePolicy;
+import static io.trivet.raft.ConfigFields.writePosition;
+import static io.trivet.raft.ConfigFields.writeVersion;
+
 import io.trivet.raft.Proposal.Admit;
 import io.trivet.raft.Proposal.Appoint;
 import io.trivet.raft.Proposal.ChangeLease;
@@ -15,6 +33,8 @@ import io.trivet.raft.Proposal.Report;
 import io.trivet.raft.Proposal.Resume;
 import io.trivet.raft.Proposal.Shrink;
 import io.trivet.raft.Proposal.Split;
+import io.trivet.raft.field.FieldReader;
+import io.trivet.raft.field.FieldWriter;
 
 /// A proposal as bytes: an entry of the quorum's log.
 ///
@@ -55,51 +75,76 @@ public final class ProposalCodec {
   private ProposalCodec() {}
 
   public static byte[] encode(Proposal proposal) {
-    FieldWriter fields =
-        new FieldWriter().int8(FORMAT).int8(kindOf(proposal)).version(proposal.expected());
+    return ConfigFields.encode(fields -> write(fields, proposal));
+  }
+
+  private static void write(FieldWriter fields, Proposal proposal) {
+    writeVersion(fields.u8(FORMAT).u8(kindOf(proposal)), proposal.expected());
     if (!proposal.beginsEpoch() && !(proposal instanceof Report)) {
-      fields.node(proposal.proposer());
+      writeNode(fields, proposal.proposer());
     }
     switch (proposal) {
-      case Appoint appoint -> fields.member(appoint.primary()).inSync(appoint.inSync());
-      case Found found ->
-          fields.member(found.primary()).epoch(found.epoch()).policy(found.policy());
-      case Force force -> fields.member(force.primary()).position(force.floor());
-      case Report report -> fields.member(report.member()).copy(report.copy());
-      case Resume resume -> fields.member(resume.primary());
-      case Shrink shrink -> fields.node(shrink.removed()).position(shrink.floor());
-      case Admit admit -> fields.member(admit.admitted()).position(admit.floor());
+      case Appoint appoint -> {
+        writeMember(fields, appoint.primary());
+        writeInSync(fields, appoint.inSync());
+      }
+      case Found found -> {
+        writeMember(fields, found.primary()).u32(found.epoch());
+        writePolicy(fields, found.policy());
+      }
+      case Force force -> {
+        writeMember(fields, force.primary());
+        writePosition(fields, force.floor());
+      }
+      case Report report -> {
+        writeMember(fields, report.member());
+        writeCopy(fields, report.copy());
+      }
+      case Resume resume -> writeMember(fields, resume.primary());
+      case Shrink shrink -> {
+        writeNode(fields, shrink.removed());
+        writePosition(fields, shrink.floor());
+      }
+      case Admit admit -> {
+        writeMember(fields, admit.admitted());
+        writePosition(fields, admit.floor());
+      }
       case Release release -> {
-        fields.position(release.floor());
+        writePosition(fields, release.floor());
         NodeId successor = release.successor();
         if (successor != null) {
-          fields.node(successor);
+          writeNode(fields, successor);
         }
       }
-      case ChangeRoster roster ->
-          ShardCodec.writeChange(fields.number64(roster.mapVersion()), roster.change())
-              .position(roster.floor());
+      case ChangeRoster roster -> {
+        ShardCodec.writeChange(fields.u64(roster.mapVersion()), roster.change());
+        writePosition(fields, roster.floor());
+      }
       case Split split -> {
-        fields.number64(split.mapVersion()).number32(split.child());
-        ShardCodec.writeRange(fields, split.range()).inSync(split.clones()).position(split.floor());
+        fields.u64(split.mapVersion()).u32(split.child());
+        ShardCodec.writeRange(fields, split.range());
+        writeInSync(fields, split.clones());
+        writePosition(fields, split.floor());
       }
       case FoundChild found -> {
-        ShardCodec.writeSplit(fields.member(found.primary()), found.split());
-        ShardCodec.writeMembers(fields, found.members()).lease(found.leaseMs());
+        ShardCodec.writeSplit(writeMember(fields, found.primary()), found.split());
+        ShardCodec.writeMembers(fields, found.members()).u32(found.leaseMs());
       }
-      case ChangePolicy change -> fields.policy(change.policy()).position(change.floor());
-      case ChangeLease change -> fields.lease(change.leaseMs()).position(change.floor());
-      case RaisePeerVersion raise -> fields.int8(raise.peerVersion()).position(raise.floor());
-      case RaiseFloor raise -> fields.position(raise.floor());
+      case ChangePolicy change -> {
+        writePolicy(fields, change.policy());
+        writePosition(fields, change.floor());
+      }
+      case ChangeLease change -> writePosition(fields.u32(change.leaseMs()), change.floor());
+      case RaisePeerVersion raise -> writePosition(fields.u8(raise.peerVersion()), raise.floor());
+      case RaiseFloor raise -> writePosition(fields, raise.floor());
     }
-    return fields.toBytes();
   }
 
   /// Reads what [#encode] wrote.
   ///
   /// @throws MalformedConfigException if it did not
   public static Proposal decode(byte[] bytes) throws MalformedConfigException {
-    FieldReader fields = new FieldReader(bytes);
+    FieldReader<MalformedConfigException> fields = ConfigFields.reader(bytes);
     try {
       return read(fields);
     } catch (IllegalArgumentException e) {
@@ -107,75 +152,81 @@ public final class ProposalCodec {
     }
   }
 
-  private static Proposal read(FieldReader fields) throws MalformedConfigException {
-    int format = fields.int8();
+  private static Proposal read(FieldReader<MalformedConfigException> fields)
+      throws MalformedConfigException {
+    int format = fields.u8();
     if (format != FORMAT) {
       throw fields.malformed("proposal of format " + format);
     }
-    int kind = fields.int8();
-    ConfigVersion expected = fields.version();
+    int kind = fields.u8();
+    ConfigVersion expected = readVersion(fields);
     Proposal proposal =
         switch (kind) {
-          case APPOINT -> new Appoint(expected, fields.member(), fields.inSync());
+          case APPOINT -> new Appoint(expected, readMember(fields), readInSync(fields));
           case FOUND -> found(expected, fields);
-          case FORCE -> new Force(expected, fields.member(), fields.position());
+          case FORCE -> new Force(expected, readMember(fields), readPosition(fields));
           case REPORT -> {
-            Member member = fields.member();
-            CopyReport copy = fields.copy(member.node());
+            Member member = readMember(fields);
+            CopyReport copy = readCopy(fields, member.node());
             yield new Report(expected, member, copy.end(), copy.isWhole(), copy.isVolatile());
           }
-          case RESUME -> new Resume(expected, fields.member());
+          case RESUME -> new Resume(expected, readMember(fields));
           case FOUND_CHILD ->
               new FoundChild(
                   expected,
-                  fields.member(),
+                  readMember(fields),
                   ShardCodec.readSplit(fields),
                   ShardCodec.readMembers(fields),
-                  fields.lease());
-          default -> ofPrimary(kind, expected, fields.node(), fields);
+                  readLease(fields));
+          default -> ofPrimary(kind, expected, readNode(fields), fields);
         };
-    fields.end();
+    fields.requireEnd();
     return proposal;
   }
 
-  private static Proposal found(ConfigVersion expected, FieldReader fields)
+  private static Proposal found(
+      ConfigVersion expected, FieldReader<MalformedConfigException> fields)
       throws MalformedConfigException {
     if (expected.epoch() != 0) {
       throw fields.malformed("a group bootstrapped in epoch " + expected.epoch());
     }
-    return new Found(expected, fields.member(), fields.epoch(), fields.policy());
+    return new Found(expected, readMember(fields), readEpoch(fields), readPolicy(fields));
   }
 
   private static Proposal ofPrimary(
-      int kind, ConfigVersion expected, NodeId proposer, FieldReader fields)
+      int kind,
+      ConfigVersion expected,
+      NodeId proposer,
+      FieldReader<MalformedConfigException> fields)
       throws MalformedConfigException {
     return switch (kind) {
-      case SHRINK -> new Shrink(expected, proposer, fields.node(), fields.position());
-      case ADMIT -> new Admit(expected, proposer, fields.member(), fields.position());
-      case RELEASE -> new Release(expected, proposer, fields.position());
-      case RELEASE_TO -> new Release(expected, proposer, fields.position(), fields.node());
+      case SHRINK -> new Shrink(expected, proposer, readNode(fields), readPosition(fields));
+      case ADMIT -> new Admit(expected, proposer, readMember(fields), readPosition(fields));
+      case RELEASE -> new Release(expected, proposer, readPosition(fields));
+      case RELEASE_TO -> new Release(expected, proposer, readPosition(fields), readNode(fields));
       case CHANGE_ROSTER ->
           new ChangeRoster(
               expected,
               proposer,
-              fields.number64(),
+              fields.u64(),
               ShardCodec.readChange(fields),
-              fields.position());
+              readPosition(fields));
       case SPLIT ->
           new Split(
               expected,
               proposer,
-              fields.number64(),
-              fields.number32(),
+              fields.u64(),
+              fields.u32(),
               ShardCodec.readRange(fields),
-              fields.inSync(),
-              fields.position());
+              readInSync(fields),
+              readPosition(fields));
       case CHANGE_POLICY ->
-          new ChangePolicy(expected, proposer, fields.policy(), fields.position());
-      case CHANGE_LEASE -> new ChangeLease(expected, proposer, fields.lease(), fields.position());
+          new ChangePolicy(expected, proposer, readPolicy(fields), readPosition(fields));
+      case CHANGE_LEASE ->
+          new ChangeLease(expected, proposer, readLease(fields), readPosition(fields));
       case RAISE_PEER_VERSION ->
-          new RaisePeerVersion(expected, proposer, fields.peerVersion(), fields.position());
-      case RAISE_FLOOR -> new RaiseFloor(expected, proposer, fields.position());
+          new RaisePeerVersion(expected, proposer, readPeerVersion(fields), readPosition(fields));
+      case RAISE_FLOOR -> new RaiseFloor(expected, proposer, readPosition(fields));
       default -> throw fields.malformed("proposal of kind " + kind);
     };
   }

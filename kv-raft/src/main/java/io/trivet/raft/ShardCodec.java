@@ -1,5 +1,15 @@
 package io.trivet.raft;
 
+import static io.trivet.raft.ConfigFields.readEpoch;
+import static io.trivet.raft.ConfigFields.readInSync;
+import static io.trivet.raft.ConfigFields.readNode;
+import static io.trivet.raft.ConfigFields.readPolicy;
+import static io.trivet.raft.ConfigFields.readPosition;
+import static io.trivet.raft.ConfigFields.writeInSync;
+import static io.trivet.raft.ConfigFields.writeNode;
+import static io.trivet.raft.ConfigFields.writePolicy;
+import static io.trivet.raft.ConfigFields.writePosition;
+
 import io.trivet.raft.RosterChange.AbortSplit;
 import io.trivet.raft.RosterChange.ClearSplit;
 import io.trivet.raft.RosterChange.Enlist;
@@ -10,6 +20,8 @@ import io.trivet.raft.RosterChange.Retire;
 import io.trivet.raft.RosterChange.RevokeVote;
 import io.trivet.raft.RosterChange.SetCopy;
 import io.trivet.raft.RosterChange.SetVoter;
+import io.trivet.raft.field.FieldReader;
+import io.trivet.raft.field.FieldWriter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,101 +60,105 @@ final class ShardCodec {
 
   static void writeState(FieldWriter fields, ShardState state) {
     Roster roster = state.roster();
-    fields.int8(roster.entries().size());
+    fields.u8(roster.entries().size());
     for (RosterEntry entry : roster.entries()) {
-      writeMember(fields, entry.member())
+      writeShardMember(fields, entry.member())
           .flag(entry.hasVote())
-          .number64(entry.enlistedVersion())
-          .number64(entry.copyVersion());
+          .u64(entry.enlistedVersion())
+          .u64(entry.copyVersion());
     }
-    fields.number64(roster.version()).number64(roster.mapVersion()).int8(roster.wantedCopies());
+    fields.u64(roster.version()).u64(roster.mapVersion()).u8(roster.wantedCopies());
     SplitRecord split = state.split();
-    writeRange(fields, state.range()).number32(state.lastChild()).flag(split != null);
+    writeRange(fields, state.range()).u32(state.lastChild()).flag(split != null);
     if (split != null) {
       writeSplit(fields, split);
     }
   }
 
-  static ShardState readState(FieldReader fields) throws MalformedConfigException {
+  static ShardState readState(FieldReader<MalformedConfigException> fields)
+      throws MalformedConfigException {
     List<RosterEntry> entries = new ArrayList<>();
     for (int left = fields.choice(Roster.MAX_ENTRIES); left > 0; left--) {
-      ShardMember member = readMember(fields);
+      ShardMember member = readShardMember(fields);
       entries.add(
           new RosterEntry(
               member.node(),
               member.peer(),
               member.hasCopy(),
               fields.flag(),
-              fields.number64(),
-              fields.number64()));
+              fields.u64(),
+              fields.u64()));
     }
-    Roster roster = new Roster(entries, fields.number64(), fields.number64(), fields.int8());
+    Roster roster = new Roster(entries, fields.u64(), fields.u64(), fields.u8());
     if (!roster.entries().equals(entries)) {
       throw fields.malformed("a roster that is not in order");
     }
     SlotRange range = readRange(fields);
-    int lastChild = fields.number32();
+    int lastChild = fields.u32();
     return new ShardState(roster, range, fields.flag() ? readSplit(fields) : null, lastChild);
   }
 
   static FieldWriter writeChange(FieldWriter fields, RosterChange change) {
     return switch (change) {
       case Initial(List<ShardMember> members, SlotRange range) ->
-          writeRange(writeMembers(fields.int8(INITIAL), members), range);
-      case FollowMap(int copies) -> fields.int8(FOLLOW_MAP).int8(copies);
-      case Enlist(ShardMember member) -> writeMember(fields.int8(ENLIST), member);
-      case GrantVote(NodeId node) -> fields.int8(GRANT_VOTE).node(node);
-      case RevokeVote(NodeId node) -> fields.int8(REVOKE_VOTE).node(node);
-      case Retire(NodeId node) -> fields.int8(RETIRE).node(node);
-      case SetCopy(NodeId node) -> fields.int8(SET_COPY).node(node);
-      case SetVoter(NodeId node) -> fields.int8(SET_VOTER).node(node);
-      case AbortSplit(int child) -> fields.int8(ABORT_SPLIT).number32(child);
-      case ClearSplit(int child) -> fields.int8(CLEAR_SPLIT).number32(child);
+          writeRange(writeMembers(fields.u8(INITIAL), members), range);
+      case FollowMap(int copies) -> fields.u8(FOLLOW_MAP).u8(copies);
+      case Enlist(ShardMember member) -> writeShardMember(fields.u8(ENLIST), member);
+      case GrantVote(NodeId node) -> writeNode(fields.u8(GRANT_VOTE), node);
+      case RevokeVote(NodeId node) -> writeNode(fields.u8(REVOKE_VOTE), node);
+      case Retire(NodeId node) -> writeNode(fields.u8(RETIRE), node);
+      case SetCopy(NodeId node) -> writeNode(fields.u8(SET_COPY), node);
+      case SetVoter(NodeId node) -> writeNode(fields.u8(SET_VOTER), node);
+      case AbortSplit(int child) -> fields.u8(ABORT_SPLIT).u32(child);
+      case ClearSplit(int child) -> fields.u8(CLEAR_SPLIT).u32(child);
     };
   }
 
-  static RosterChange readChange(FieldReader fields) throws MalformedConfigException {
-    int kind = fields.int8();
+  static RosterChange readChange(FieldReader<MalformedConfigException> fields)
+      throws MalformedConfigException {
+    int kind = fields.u8();
     return switch (kind) {
       case INITIAL -> new Initial(readMembers(fields), readRange(fields));
-      case FOLLOW_MAP -> new FollowMap(fields.int8());
-      case ENLIST -> new Enlist(readMember(fields));
-      case GRANT_VOTE -> new GrantVote(fields.node());
-      case REVOKE_VOTE -> new RevokeVote(fields.node());
-      case RETIRE -> new Retire(fields.node());
-      case SET_COPY -> new SetCopy(fields.node());
-      case SET_VOTER -> new SetVoter(fields.node());
-      case ABORT_SPLIT -> new AbortSplit(fields.number32());
-      case CLEAR_SPLIT -> new ClearSplit(fields.number32());
+      case FOLLOW_MAP -> new FollowMap(fields.u8());
+      case ENLIST -> new Enlist(readShardMember(fields));
+      case GRANT_VOTE -> new GrantVote(readNode(fields));
+      case REVOKE_VOTE -> new RevokeVote(readNode(fields));
+      case RETIRE -> new Retire(readNode(fields));
+      case SET_COPY -> new SetCopy(readNode(fields));
+      case SET_VOTER -> new SetVoter(readNode(fields));
+      case ABORT_SPLIT -> new AbortSplit(fields.u32());
+      case CLEAR_SPLIT -> new ClearSplit(fields.u32());
       default -> throw fields.malformed("roster change of kind " + kind);
     };
   }
 
   static FieldWriter writeSplit(FieldWriter fields, SplitRecord split) {
-    return writeRange(fields.number32(split.child()), split.range())
-        .epoch(split.parentEpoch())
-        .position(split.end())
-        .policy(split.policy())
-        .inSync(split.clones());
+    writeRange(fields.u32(split.child()), split.range()).u32(split.parentEpoch());
+    writePosition(fields, split.end());
+    writePolicy(fields, split.policy());
+    return writeInSync(fields, split.clones());
   }
 
-  static SplitRecord readSplit(FieldReader fields) throws MalformedConfigException {
+  static SplitRecord readSplit(FieldReader<MalformedConfigException> fields)
+      throws MalformedConfigException {
     return new SplitRecord(
-        fields.number32(),
+        fields.u32(),
         readRange(fields),
-        fields.epoch(),
-        fields.position(),
-        fields.policy(),
-        fields.inSync());
+        readEpoch(fields),
+        readPosition(fields),
+        readPolicy(fields),
+        readInSync(fields));
   }
 
   static FieldWriter writeMembers(FieldWriter fields, List<ShardMember> members) {
-    members.forEach(member -> writeMember(fields, member));
+    members.forEach(member -> writeShardMember(fields, member));
     return fields;
   }
 
-  static List<ShardMember> readMembers(FieldReader fields) throws MalformedConfigException {
-    List<ShardMember> members = List.of(readMember(fields), readMember(fields), readMember(fields));
+  static List<ShardMember> readMembers(FieldReader<MalformedConfigException> fields)
+      throws MalformedConfigException {
+    List<ShardMember> members =
+        List.of(readShardMember(fields), readShardMember(fields), readShardMember(fields));
     if (!ShardMember.sorted(members).equals(members)) {
       throw fields.malformed("members that are not in order");
     }
@@ -150,24 +166,27 @@ final class ShardCodec {
   }
 
   static FieldWriter writeRange(FieldWriter fields, SlotRange range) {
-    return fields.number32(range.first()).number32(range.last());
+    return fields.u32(range.first()).u32(range.last());
   }
 
-  static SlotRange readRange(FieldReader fields) throws MalformedConfigException {
-    return new SlotRange(fields.number32(), fields.number32());
+  static SlotRange readRange(FieldReader<MalformedConfigException> fields)
+      throws MalformedConfigException {
+    return new SlotRange(fields.u32(), fields.u32());
   }
 
-  private static FieldWriter writeMember(FieldWriter fields, ShardMember member) {
+  private static FieldWriter writeShardMember(FieldWriter fields, ShardMember member) {
     NodeAddress peer = member.peer();
-    return fields
-        .node(member.node())
+    return writeNode(fields, member.node())
         .text(peer.host())
-        .number32(peer.port())
+        .u32(peer.port())
         .flag(member.hasCopy());
   }
 
-  private static ShardMember readMember(FieldReader fields) throws MalformedConfigException {
+  private static ShardMember readShardMember(FieldReader<MalformedConfigException> fields)
+      throws MalformedConfigException {
     return new ShardMember(
-        fields.node(), new NodeAddress(fields.text(), fields.number32()), fields.flag());
+        readNode(fields),
+        new NodeAddress(fields.text(ShardMember.MAX_HOST_LENGTH), fields.u32()),
+        fields.flag());
   }
 }
