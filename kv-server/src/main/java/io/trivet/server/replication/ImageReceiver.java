@@ -241,7 +241,7 @@ final class ImageReceiver {
 
   /// Threads: the blocking executor, as the next.
   private void write(Chunk chunk) throws IOException {
-    if (new LinkCodec().sum(chunk.bytes()) != chunk.crc()) {
+    if (LinkCodec.sum(chunk.bytes()) != chunk.crc()) {
       throw new IOException("wrong checksum of file " + chunk.file() + " at " + chunk.offset());
     }
     Objects.requireNonNull(target, "target")

@@ -259,7 +259,7 @@ final class ImageSender {
     try {
       open.read(ofFile, from, buffer.nioBuffer(0, bytes));
       buffer.writerIndex(bytes);
-      int crc = new LinkCodec().sum(buffer);
+      int crc = LinkCodec.sum(buffer);
       isRead = true;
       return new Chunk(node.epoch(), session, ofFile, from, crc, buffer);
     } finally {

@@ -2,6 +2,10 @@ package io.trivet.server.replication;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.trivet.raft.field.FieldReader;
+import io.trivet.raft.field.FieldWriter;
+import io.trivet.raft.peer.FrameDecoder;
+import io.trivet.raft.peer.FrameSpec;
 import io.trivet.server.replication.LinkMessage.Ack;
 import io.trivet.server.replication.LinkMessage.Beat;
 import io.trivet.server.replication.LinkMessage.Chunk;
@@ -28,6 +32,7 @@ import io.trivet.server.replication.LinkMessage.Welcome;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.memory.Native;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -106,11 +111,34 @@ final class LinkCodec {
   /// Of the longest HELLO: all that is read of somebody unknown.
   static final int MAX_HELLO_BYTES = HEADER_BYTES + 2 + 2 * 65 + 32 + 12;
 
+  private static final FrameSpec SPEC =
+      new FrameSpec("replication", HEADER_BYTES, MAX_MESSAGE_BYTES);
   private static final int CRC_BYTES = 4;
   private static final int COVERED_AT = LENGTH_BYTES + CRC_BYTES;
   private static final int TYPICAL_FIELD_BYTES = 128;
 
   private final CRC32C crc = new CRC32C();
+  private final FieldWriter writer = new FieldWriter(ByteOrder.BIG_ENDIAN);
+  private final FieldReader<MalformedMessageException> reader =
+      new FieldReader<>(ByteOrder.BIG_ENDIAN, MalformedMessageException::new);
+
+  /// A handler that reads the messages of a standby, which has opened the connection.
+  FrameDecoder acceptorDecoder() {
+    return FrameDecoder.accepting(SPEC, MAGIC, MAX_HELLO_BYTES, this::parse);
+  }
+
+  /// A handler that reads the messages of a primary.
+  FrameDecoder connectorDecoder() {
+    return FrameDecoder.of(SPEC, this::parse);
+  }
+
+  private LinkMessage parse(ByteBuf content) {
+    try {
+      return decode(content);
+    } catch (MalformedMessageException e) {
+      throw SPEC.malformed(e.getMessage());
+    }
+  }
 
   /// Makes a message's bytes and gives the reference to its payload back.
   ByteBuf encode(ByteBufAllocator memory, LinkMessage message) {
@@ -143,23 +171,17 @@ final class LinkCodec {
   /// @param in exactly the bytes behind a length; a payload is a retained slice of it
   /// @throws MalformedMessageException if they are no message
   LinkMessage decode(ByteBuf in) throws MalformedMessageException {
-    if (in.readableBytes() < HEADER_BYTES) {
-      throw new MalformedMessageException("a message of " + in.readableBytes() + " bytes");
-    }
-    int sum = in.readInt();
+    int sum = reader.wrap(in).i32();
     int from = in.readerIndex();
-    int type = in.readUnsignedByte();
-    FieldInput fields = new FieldInput(in);
-    int epoch = fields.number32();
-    long session = in.readLong();
-    LinkMessage message = LinkFields.read(type, epoch, session, fields);
+    int type = reader.u8();
+    int epoch = reader.u32();
+    long session = reader.i64();
+    LinkMessage message = LinkFields.read(type, epoch, session, reader);
     ByteBuf payload = payload(message);
-    int covered = payload == null ? in.writerIndex() - from : in.readerIndex() - from;
-    boolean isRight = sum(in, from, covered) == sum;
-    if (payload == null && in.isReadable()) {
-      throw new MalformedMessageException(in.readableBytes() + " bytes too many");
+    if (payload == null) {
+      reader.requireEnd();
     }
-    if (!isRight) {
+    if (sum(in, from, in.readerIndex() - from) != sum) {
       throw new MalformedMessageException("type " + type + " with a wrong checksum");
     }
     if (payload != null) {
@@ -169,8 +191,10 @@ final class LinkCodec {
   }
 
   /// CRC-32C of all bytes that can be read.
-  int sum(ByteBuf bytes) {
-    return sum(bytes, bytes.readerIndex(), bytes.readableBytes());
+  static int sum(ByteBuf bytes) {
+    CRC32C whole = new CRC32C();
+    whole.update(bytes.nioBuffer());
+    return (int) whole.getValue();
   }
 
   /// The payload of those that have one.
@@ -202,9 +226,8 @@ final class LinkCodec {
 
   private ByteBuf header(ByteBuf out, LinkMessage message, int payloadBytes) {
     out.writeZero(COVERED_AT);
-    out.writeByte(LinkFields.type(message));
-    out.writeInt(message.epoch()).writeLong(message.session());
-    LinkFields.write(message, out);
+    writer.wrap(out).u8(LinkFields.type(message)).u32(message.epoch()).u64(message.session());
+    LinkFields.write(message, writer);
     int fieldsEnd = out.writerIndex();
     out.setInt(0, fieldsEnd - LENGTH_BYTES + payloadBytes);
     out.setInt(LENGTH_BYTES, sum(out, COVERED_AT, fieldsEnd - COVERED_AT));

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.trivet.raft.peer.FrameDecoder;
 import io.trivet.raft.peer.PeerProtocol;
 import io.trivet.raft.peer.SocketText;
 import io.trivet.server.replication.LinkMessage.Hello;
@@ -70,17 +71,17 @@ public final class LinkPort {
       return;
     }
     LinkCodec codec = new LinkCodec();
-    LinkDecoder decoder = new LinkDecoder(codec, true, LinkCodec.MAX_HELLO_BYTES);
+    FrameDecoder decoder = codec.acceptorDecoder();
     channel.pipeline().addLast(decoder, new Greeting(codec, decoder));
   }
 
   /// Waits for the first message, and leaves the pipeline to the session that it begins.
   private final class Greeting extends ChannelInboundHandlerAdapter {
     private final LinkCodec codec;
-    private final LinkDecoder decoder;
+    private final FrameDecoder decoder;
     private boolean isOver;
 
-    Greeting(LinkCodec codec, LinkDecoder decoder) {
+    Greeting(LinkCodec codec, FrameDecoder decoder) {
       this.codec = codec;
       this.decoder = decoder;
     }

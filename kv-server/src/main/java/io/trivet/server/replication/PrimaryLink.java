@@ -221,7 +221,7 @@ public final class PrimaryLink {
               }
             });
     connection = opened;
-    channel.pipeline().addLast(new LinkDecoder(codec, false, LinkCodec.MAX_MESSAGE_BYTES), opened);
+    channel.pipeline().addLast(codec.connectorDecoder(), opened);
     opened.greet(version);
   }
 

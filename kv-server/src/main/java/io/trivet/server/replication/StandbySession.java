@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.peer.FrameDecoder;
 import io.trivet.raft.peer.SocketText;
 import io.trivet.server.replication.LinkMessage.Ack;
 import io.trivet.server.replication.LinkMessage.Beat;
@@ -72,7 +73,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
 
   private final StandbySessions sessions;
   private final LinkChannel link;
-  private final LinkDecoder decoder;
+  private final FrameDecoder decoder;
   private final AtomicBoolean isMarkDue = new AtomicBoolean();
   private final BacklogWatch backlog = new BacklogWatch();
   private volatile State state = State.GREETING;
@@ -94,7 +95,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
     }
   }
 
-  StandbySession(StandbySessions sessions, LinkChannel link, LinkDecoder decoder) {
+  StandbySession(StandbySessions sessions, LinkChannel link, FrameDecoder decoder) {
     this.sessions = sessions;
     this.link = link;
     this.decoder = decoder;

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.peer.FrameDecoder;
 import io.trivet.raft.peer.PeerTls;
 import io.trivet.server.replication.LinkMessage.Hello;
 import io.trivet.storage.time.Clock;
@@ -81,7 +82,7 @@ public final class StandbySessions {
   }
 
   /// The session of a standby whose greeting comes next on its channel.
-  StandbySession session(Channel channel, LinkCodec codec, LinkDecoder decoder) {
+  StandbySession session(Channel channel, LinkCodec codec, FrameDecoder decoder) {
     return new StandbySession(this, new LinkChannel(channel, settings, clock, codec), decoder);
   }
 

@@ -21,11 +21,11 @@ final class LinkCodecFuzzTest {
   void readsBackOrRefuses(byte[] input) {
     for (int covered = Math.min(MAX_FIELD_BYTES, input.length); covered >= 0; covered--) {
       ByteBuf bytes = Unpooled.buffer().writeInt(0).writeBytes(input);
-      bytes.setInt(0, codec.sum(bytes.slice(4, covered)));
+      bytes.setInt(0, LinkCodec.sum(bytes.slice(4, covered)));
       check(bytes);
     }
     ByteBuf bytes = Unpooled.buffer().writeInt(0).writeBytes(input);
-    bytes.setInt(0, codec.sum(bytes.slice(4, input.length)));
+    bytes.setInt(0, LinkCodec.sum(bytes.slice(4, input.length)));
     check(bytes);
   }
 

@@ -9,6 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.CorruptedFrameException;
+import io.trivet.raft.peer.FrameDecoder;
 import io.trivet.storage.memory.Native;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,7 +110,7 @@ final class LinkCodecTest {
     List<LinkMessage> messages = LinkMessages.all();
     messages.forEach(message -> all.writeBytes(encode(message)));
     for (int pieceBytes : new int[] {1, 3, 64, all.readableBytes()}) {
-      LinkDecoder decoder = new LinkDecoder(codec, true, LinkCodec.MAX_HELLO_BYTES);
+      FrameDecoder decoder = codec.acceptorDecoder();
       decoder.trust();
       EmbeddedChannel channel = new EmbeddedChannel(decoder);
       for (int at = 0; at < all.readableBytes(); at += pieceBytes) {
@@ -123,8 +124,7 @@ final class LinkCodecTest {
 
   @Test
   void strangerIsNotWaitedForBeyondAGreeting() {
-    EmbeddedChannel channel =
-        new EmbeddedChannel(new LinkDecoder(codec, true, LinkCodec.MAX_HELLO_BYTES));
+    EmbeddedChannel channel = new EmbeddedChannel(codec.acceptorDecoder());
     channel.writeInbound(Unpooled.buffer().writeInt(LinkCodec.MAGIC));
     ByteBuf longMessage = Unpooled.buffer().writeInt(LinkCodec.MAX_HELLO_BYTES + 1);
     assertThatThrownBy(() -> channel.writeInbound(longMessage))
