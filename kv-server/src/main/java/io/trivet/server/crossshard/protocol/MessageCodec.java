@@ -1,9 +1,16 @@
 package io.trivet.server.crossshard.protocol;
 
+import static io.trivet.server.crossshard.protocol.TransactionFields.readAttempt;
+import static io.trivet.server.crossshard.protocol.TransactionFields.readBytes;
+import static io.trivet.server.crossshard.protocol.TransactionFields.readPosition;
+import static io.trivet.server.crossshard.protocol.TransactionFields.writeAttempt;
+import static io.trivet.server.crossshard.protocol.TransactionFields.writePosition;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.netty.buffer.ByteBuf;
 import io.trivet.raft.SlotRange;
+import io.trivet.raft.field.FieldReader;
+import io.trivet.raft.field.FieldWriter;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Abort;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Await;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Changed;
@@ -20,11 +27,10 @@ import io.trivet.server.crossshard.protocol.TransactionMessage.Prepared;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Refused;
 import io.trivet.server.crossshard.protocol.TransactionMessage.Working;
 import io.trivet.storage.key.PlacementRules;
-import io.trivet.storage.value.Bytes;
 import java.util.List;
 
-/// The bytes of a [TransactionMessage]: a type byte and the fields of [FieldEncoder]. The transport
-/// adds the framing.
+/// The bytes of a [TransactionMessage]: a type byte and the fields of [TransactionFields]. The
+/// transport adds the framing.
 ///
 /// | type | message | fields |
 /// |---|---|---|
@@ -55,46 +61,55 @@ public final class MessageCodec {
 
   /// Appends a message to the buffer.
   public static void encode(TransactionMessage message, ByteBuf buffer) {
-    FieldEncoder out = new FieldEncoder(buffer);
+    FieldWriter out = TransactionFields.writer(buffer);
     switch (message) {
       case Execute m ->
           writeExecute(
               m.rulesId() == PlacementRules.NONE.id() ? out.u8(1) : out.u8(15).u64(m.rulesId()), m);
-      case Heartbeat m -> out.u8(2).attempt(m.attempt());
-      case Commit m -> out.u8(3).attempt(m.attempt()).position(m.decision());
-      case Abort m -> out.u8(4).attempt(m.attempt()).flag(m.mayHaveCommitted());
-      case Executed m -> out.u8(5).attempt(m.attempt()).u32(m.shard()).bytes(m.result());
-      case Confirmed m -> out.u8(6).attempt(m.attempt()).u32(m.shard()).bytes(m.result());
-      case Prepared m -> out.u8(7).attempt(m.attempt()).position(m.position()).bytes(m.result());
-      case Refused m -> writeRefusal(out.u8(8).attempt(m.attempt()), m.refusal());
-      case Delayed m -> out.u8(14).attempt(m.attempt()).u64(m.holderAgeMs());
-      case Working m -> out.u8(9).attempt(m.attempt()).u32(m.shard());
-      case Inquiry m -> out.u8(10).attempt(m.attempt());
+      case Heartbeat m -> writeAttempt(out.u8(2), m.attempt());
+      case Commit m -> writePosition(writeAttempt(out.u8(3), m.attempt()), m.decision());
+      case Abort m -> writeAttempt(out.u8(4), m.attempt()).flag(m.mayHaveCommitted());
+      case Executed m ->
+          writeAttempt(out.u8(5), m.attempt()).u32(m.shard()).bytes(m.result().array());
+      case Confirmed m ->
+          writeAttempt(out.u8(6), m.attempt()).u32(m.shard()).bytes(m.result().array());
+      case Prepared m ->
+          writePosition(writeAttempt(out.u8(7), m.attempt()), m.position())
+              .bytes(m.result().array());
+      case Refused m -> writeRefusal(writeAttempt(out.u8(8), m.attempt()), m.refusal());
+      case Delayed m -> writeAttempt(out.u8(14), m.attempt()).u64(m.holderAgeMs());
+      case Working m -> writeAttempt(out.u8(9), m.attempt()).u32(m.shard());
+      case Inquiry m -> writeAttempt(out.u8(10), m.attempt());
       case Finished m ->
-          out.u8(11).position(m.position()).list(m.attempts(), FieldEncoder::attempt);
-      case Await m -> out.u8(12).u32(m.home()).u32(m.database()).bytes(m.key()).u64(m.token());
-      case Changed m -> out.u8(13).u32(m.database()).bytes(m.key()).u64(m.token());
+          writePosition(out.u8(11), m.position())
+              .list(m.attempts(), TransactionFields::writeAttempt);
+      case Await m ->
+          out.u8(12).u32(m.home()).u32(m.database()).bytes(m.key().array()).u64(m.token());
+      case Changed m -> out.u8(13).u32(m.database()).bytes(m.key().array()).u64(m.token());
     }
   }
 
   @SuppressWarnings("EnumOrdinal") // the order of Ending is part of the format
-  private static void writeExecute(FieldEncoder out, Execute request) {
-    out.attempt(request.attempt())
+  private static void writeExecute(FieldWriter out, Execute request) {
+    writeAttempt(out, request.attempt())
         .flag(request.isFirst())
         .flag(request.mayWait())
         .u32(request.slots().first())
         .u32(request.slots().last())
         .list(request.watches(), MessageCodec::writeWatch)
-        .list(request.step().claims(), FieldEncoder::claim)
-        .bytes(request.step().commands())
+        .list(request.step().claims(), TransactionFields::writeClaim)
+        .bytes(request.step().commands().array())
         .u8(request.ending().ordinal());
   }
 
-  private static void writeWatch(FieldEncoder out, Watch watch) {
-    out.u32(watch.database()).bytes(watch.key()).u32(watch.epoch()).bytes(watch.state());
+  private static void writeWatch(FieldWriter out, Watch watch) {
+    out.u32(watch.database())
+        .bytes(watch.key().array())
+        .u32(watch.epoch())
+        .bytes(watch.state().array());
   }
 
-  private static void writeRefusal(FieldEncoder out, Refusal refusal) {
+  private static void writeRefusal(FieldWriter out, Refusal refusal) {
     switch (refusal) {
       case Refusal.Conflict _ -> out.u8(1);
       case Refusal.Unavailable(int shard) -> out.u8(2).u32(shard);
@@ -103,7 +118,7 @@ public final class MessageCodec {
       case Outcome.TooLarge _ -> out.u8(5);
       case Outcome.TimedOut _ -> out.u8(6);
       case Outcome.HeapShort _ -> out.u8(8);
-      case Outcome.Rejected(String error) -> out.u8(7).bytes(Bytes.of(error.getBytes(ISO_8859_1)));
+      case Outcome.Rejected(String error) -> out.u8(7).bytes(error.getBytes(ISO_8859_1));
     }
   }
 
@@ -111,24 +126,24 @@ public final class MessageCodec {
   ///
   /// @param buffer exactly one message
   public static TransactionMessage decode(ByteBuf buffer) throws MalformedTransactionException {
-    FieldDecoder in = new FieldDecoder(buffer);
+    FieldReader<MalformedTransactionException> in = TransactionFields.reader(buffer);
     int type = in.u8();
     TransactionMessage message =
         switch (type) {
           case 1 -> readExecute(in, PlacementRules.NONE.id());
-          case 2 -> new Heartbeat(in.attempt());
-          case 3 -> new Commit(in.attempt(), in.position());
-          case 4 -> new Abort(in.attempt(), in.flag());
-          case 5 -> new Executed(in.attempt(), in.u32(), in.bytes());
-          case 6 -> new Confirmed(in.attempt(), in.u32(), in.bytes());
-          case 7 -> new Prepared(in.attempt(), in.position(), in.bytes());
-          case 8 -> new Refused(in.attempt(), readRefusal(in));
-          case 9 -> new Working(in.attempt(), in.u32());
-          case 10 -> new Inquiry(in.attempt());
-          case 11 -> new Finished(in.position(), in.list(FieldDecoder::attempt));
-          case 12 -> new Await(in.u32(), in.u32(), in.bytes(), in.u64());
-          case 13 -> new Changed(in.u32(), in.bytes(), in.u64());
-          case 14 -> new Delayed(in.attempt(), in.u64());
+          case 2 -> new Heartbeat(readAttempt(in));
+          case 3 -> new Commit(readAttempt(in), readPosition(in));
+          case 4 -> new Abort(readAttempt(in), in.flag());
+          case 5 -> new Executed(readAttempt(in), in.u32(), readBytes(in));
+          case 6 -> new Confirmed(readAttempt(in), in.u32(), readBytes(in));
+          case 7 -> new Prepared(readAttempt(in), readPosition(in), readBytes(in));
+          case 8 -> new Refused(readAttempt(in), readRefusal(in));
+          case 9 -> new Working(readAttempt(in), in.u32());
+          case 10 -> new Inquiry(readAttempt(in));
+          case 11 -> new Finished(readPosition(in), in.list(TransactionFields::readAttempt));
+          case 12 -> new Await(in.u32(), in.u32(), readBytes(in), in.u64());
+          case 13 -> new Changed(in.u32(), readBytes(in), in.u64());
+          case 14 -> new Delayed(readAttempt(in), in.u64());
           case 15 -> readExecute(in, readRulesId(in));
           default -> throw new MalformedTransactionException("unknown message type " + type);
         };
@@ -136,7 +151,8 @@ public final class MessageCodec {
     return message;
   }
 
-  private static long readRulesId(FieldDecoder in) throws MalformedTransactionException {
+  private static long readRulesId(FieldReader<MalformedTransactionException> in)
+      throws MalformedTransactionException {
     long id = in.i64();
     if (id == PlacementRules.NONE.id()) {
       throw new MalformedTransactionException("message type 15 names no placement rules");
@@ -144,20 +160,21 @@ public final class MessageCodec {
     return id;
   }
 
-  private static Execute readExecute(FieldDecoder in, long rulesId)
+  private static Execute readExecute(FieldReader<MalformedTransactionException> in, long rulesId)
       throws MalformedTransactionException {
     return new Execute(
-        in.attempt(),
+        readAttempt(in),
         in.flag(),
         in.flag(),
         readSlots(in),
         rulesId,
         in.list(MessageCodec::readWatch),
-        new Step(in.list(FieldDecoder::claim), in.bytes()),
+        new Step(in.list(TransactionFields::readClaim), readBytes(in)),
         in.oneOf(ENDINGS));
   }
 
-  private static SlotRange readSlots(FieldDecoder in) throws MalformedTransactionException {
+  private static SlotRange readSlots(FieldReader<MalformedTransactionException> in)
+      throws MalformedTransactionException {
     int first = in.u32();
     int last = in.u32();
     if (first > last || last >= SlotRange.SLOTS) {
@@ -166,11 +183,13 @@ public final class MessageCodec {
     return new SlotRange(first, last);
   }
 
-  private static Watch readWatch(FieldDecoder in) throws MalformedTransactionException {
-    return new Watch(in.u32(), in.bytes(), in.u32(), in.bytes());
+  private static Watch readWatch(FieldReader<MalformedTransactionException> in)
+      throws MalformedTransactionException {
+    return new Watch(in.u32(), readBytes(in), in.u32(), readBytes(in));
   }
 
-  private static Refusal readRefusal(FieldDecoder in) throws MalformedTransactionException {
+  private static Refusal readRefusal(FieldReader<MalformedTransactionException> in)
+      throws MalformedTransactionException {
     int type = in.u8();
     return switch (type) {
       case 1 -> new Refusal.Conflict();
@@ -179,7 +198,7 @@ public final class MessageCodec {
       case 4 -> new Outcome.ShardDown(in.u32());
       case 5 -> new Outcome.TooLarge();
       case 6 -> new Outcome.TimedOut();
-      case 7 -> new Outcome.Rejected(in.bytes().toString());
+      case 7 -> new Outcome.Rejected(readBytes(in).toString());
       case 8 -> new Outcome.HeapShort();
       default -> throw new MalformedTransactionException("unknown refusal " + type);
     };

@@ -153,7 +153,8 @@ final class Participation {
       claims.addLater(asked); // a step has no duplicates
     }
     for (Claim claim : asked) {
-      claimBytes += request.isFirst() || claims().add(claim) ? FieldEncoder.claimBytes(claim) : 0;
+      claimBytes +=
+          request.isFirst() || claims().add(claim) ? TransactionFields.claimBytes(claim) : 0;
     }
     if (asked.isEmpty()) {
       granted(request);

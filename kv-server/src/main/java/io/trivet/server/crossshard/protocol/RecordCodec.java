@@ -1,12 +1,17 @@
 package io.trivet.server.crossshard.protocol;
 
-import io.netty.buffer.Unpooled;
+import static io.trivet.server.crossshard.protocol.TransactionFields.readAttempt;
+import static io.trivet.server.crossshard.protocol.TransactionFields.readBytes;
+import static io.trivet.server.crossshard.protocol.TransactionFields.writeAttempt;
+
+import io.trivet.raft.field.FieldReader;
+import io.trivet.raft.field.FieldWriter;
 import io.trivet.server.crossshard.protocol.TransactionRecord.Decision;
 import io.trivet.server.crossshard.protocol.TransactionRecord.Prepare;
 import io.trivet.server.crossshard.protocol.TransactionRecord.Progress;
 import io.trivet.storage.value.Bytes;
 
-/// The stored bytes of a [TransactionRecord]: a type byte and the fields of [FieldEncoder].
+/// The stored bytes of a [TransactionRecord]: a type byte and the fields of [TransactionFields].
 ///
 /// | type | record | fields |
 /// |---|---|---|
@@ -26,48 +31,45 @@ public final class RecordCodec {
 
   /// The key under which an attempt's record is stored.
   public static Bytes key(AttemptId attempt) {
-    return FieldEncoder.encode(out -> out.attempt(attempt));
+    return TransactionFields.encode(out -> writeAttempt(out, attempt));
   }
 
   /// The key of home's own prepare record, which exists beside its decision.
   public static Bytes homeDraftKey(AttemptId attempt) {
-    return FieldEncoder.encode(out -> out.attempt(attempt).u8(PREPARE));
+    return TransactionFields.encode(out -> writeAttempt(out, attempt).u8(PREPARE));
   }
 
   /// The value that is stored.
   public static Bytes encode(TransactionRecord record) {
-    return FieldEncoder.encode(out -> write(out, record));
+    return TransactionFields.encode(out -> write(out, record));
   }
 
-  private static void write(FieldEncoder fields, TransactionRecord record) {
+  private static void write(FieldWriter fields, TransactionRecord record) {
     switch (record) {
       case Prepare prepare ->
-          fields
-              .u8(PREPARE)
-              .attempt(prepare.attempt())
+          writeAttempt(fields.u8(PREPARE), prepare.attempt())
               .u64(prepare.preparedAtMs())
-              .list(prepare.claims(), FieldEncoder::claim)
-              .bytes(prepare.draft());
+              .list(prepare.claims(), TransactionFields::writeClaim)
+              .bytes(prepare.draft().array());
       case Decision decision ->
-          fields
-              .u8(DECISION)
-              .attempt(decision.attempt())
-              .list(decision.writers(), FieldEncoder::u32);
+          writeAttempt(fields.u8(DECISION), decision.attempt())
+              .list(decision.writers(), FieldWriter::u32);
       case Progress progress ->
-          fields.u8(PROGRESS).attempt(progress.attempt()).u64(progress.position());
+          writeAttempt(fields.u8(PROGRESS), progress.attempt()).u64(progress.position());
     }
   }
 
   /// Reads what [#encode] wrote.
   public static TransactionRecord decode(Bytes stored) throws MalformedTransactionException {
-    FieldDecoder in = new FieldDecoder(Unpooled.wrappedBuffer(stored.array()));
+    FieldReader<MalformedTransactionException> in = TransactionFields.reader(stored);
     int type = in.u8();
     TransactionRecord record =
         switch (type) {
           case PREPARE ->
-              new Prepare(in.attempt(), in.u64(), in.list(FieldDecoder::claim), in.bytes());
-          case DECISION -> new Decision(in.attempt(), in.list(FieldDecoder::u32));
-          case PROGRESS -> new Progress(in.attempt(), in.u64());
+              new Prepare(
+                  readAttempt(in), in.u64(), in.list(TransactionFields::readClaim), readBytes(in));
+          case DECISION -> new Decision(readAttempt(in), in.list(FieldReader::u32));
+          case PROGRESS -> new Progress(readAttempt(in), in.u64());
           default -> throw new MalformedTransactionException("unknown record type " + type);
         };
     in.requireEnd();

@@ -84,7 +84,7 @@ final class RunningRequest {
     }
     for (Claim claim : used) {
       if (claims.all().add(claim)) {
-        learnedBytes += CLAIM_BYTES + FieldEncoder.claimBytes(claim);
+        learnedBytes += CLAIM_BYTES + TransactionFields.claimBytes(claim);
       }
     }
   }

@@ -1,9 +1,9 @@
 package io.trivet.server.crossshard.step;
 
-import io.netty.buffer.Unpooled;
-import io.trivet.server.crossshard.protocol.FieldDecoder;
-import io.trivet.server.crossshard.protocol.FieldEncoder;
+import io.trivet.raft.field.FieldReader;
+import io.trivet.raft.field.FieldWriter;
 import io.trivet.server.crossshard.protocol.MalformedTransactionException;
+import io.trivet.server.crossshard.protocol.TransactionFields;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.value.Bytes;
@@ -46,7 +46,7 @@ public record StepResult(List<Item> items) {
     if (result.isEmpty()) {
       return new StepResult(List.of());
     }
-    FieldDecoder in = new FieldDecoder(Unpooled.wrappedBuffer(result.array()));
+    FieldReader<MalformedTransactionException> in = TransactionFields.reader(result);
     try {
       List<Item> items = in.list(each -> new Item(ReplyCodec.read(each), ReplyCodec.read(each)));
       in.requireEnd();
@@ -58,10 +58,10 @@ public record StepResult(List<Item> items) {
 
   /// The bytes that [#decode] reads.
   public Bytes encode() {
-    return FieldEncoder.encode(out -> out.list(items, StepResult::write));
+    return TransactionFields.encode(out -> out.list(items, StepResult::write));
   }
 
-  private static void write(FieldEncoder out, Item item) {
+  private static void write(FieldWriter out, Item item) {
     ReplyCodec.write(out, item.reply());
     ReplyCodec.write(out, item.detail());
   }

@@ -7,11 +7,12 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.codec.CorruptedFrameException;
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.peer.FrameDecoder;
 import io.trivet.raft.peer.PeerLink;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.raft.peer.SocketText;
-import io.trivet.server.crossshard.protocol.MalformedTransactionException;
 import io.trivet.server.crossshard.protocol.TransactionMessage;
 import io.trivet.server.forward.KeepAlive;
 import io.trivet.server.forward.ReplyWatch;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One end of a connection between the primaries of two nodes, which carries [Frames].
+/// One end of a connection between the primaries of two nodes, with [MessageFraming].
 ///
 /// The messages of one turn of the loop leave in one write. They stay objects, which count against
 /// the node's heap for transactions, until the socket can take them.
@@ -50,13 +51,16 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
   private static final int BATCH_BYTES = 1 << 16;
   private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(1 << 19, 1 << 20);
 
+  /// A shorter frame arrives too quickly to delay a heartbeat.
+  private static final int LARGE_FRAME_BYTES = 1 << 18;
+
   /// Between two empty frames, and how long each counts as progress.
   private static final long REPORT_NS = MILLISECONDS.toNanos(100);
 
   private static final long PROGRESS_NS = MILLISECONDS.toNanos(500);
 
   private final ShardEndpoint owner;
-  private final Frames frames = new Frames();
+  private final FrameDecoder decoder = MessageFraming.decoder(this::frameProgressed);
   private final ArrayDeque<TransactionMessage> queue = new ArrayDeque<>();
   private final Runnable flush = this::flush;
 
@@ -117,7 +121,7 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
   private void prepare(Channel made) {
     KeepAlive.setForLane(made);
     made.config().setWriteBufferWaterMark(WATER_MARK);
-    made.pipeline().addLast(new ReplyWatch(), this);
+    made.pipeline().addLast(new ReplyWatch(), decoder, this);
   }
 
   private void connected(@Nullable Channel made, int shard) {
@@ -173,7 +177,7 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
       while (!queue.isEmpty() && batch.readableBytes() < BATCH_BYTES) {
         TransactionMessage next = queue.remove();
         owner.dequeued(next);
-        Frames.write(next, batch);
+        MessageFraming.write(next, batch);
       }
       return batch;
     } catch (OutOfMemoryError e) {
@@ -213,18 +217,10 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    ByteBuf in = (ByteBuf) message;
-    try {
-      while (!isClosed && in.isReadable()) {
-        frames.read(in, ctx.alloc(), this::peerIsReading, each -> owner.received(this, each));
-      }
-      if (!isClosed && frames.isWithinLargeFrame()) {
-        largeFrameArrives(ctx.channel());
-      }
-    } catch (MalformedTransactionException e) {
-      fail("it sent a malformed message: " + e.getMessage());
-    } finally {
-      in.release();
+    if (message instanceof TransactionMessage received) {
+      owner.received(this, received);
+    } else {
+      peerIsReading();
     }
   }
 
@@ -238,7 +234,11 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
     }
   }
 
-  private void largeFrameArrives(Channel open) {
+  private void frameProgressed(int frameBytes) {
+    Channel open = channel;
+    if (frameBytes < LARGE_FRAME_BYTES || open == null) {
+      return;
+    }
     long nowNs = owner.nowNs();
     transferringUntilNs = nowNs + PROGRESS_NS;
     if (nowNs - nextReportNs >= 0) {
@@ -248,7 +248,7 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
   }
 
   private void reportReading(Channel open) {
-    var _ = open.writeAndFlush(Frames.empty(), open.voidPromise());
+    var _ = open.writeAndFlush(MessageFraming.empty(), open.voidPromise());
   }
 
   @Override
@@ -260,6 +260,10 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (BufferShortage.isOne(cause)) {
       fail("no memory is left for its buffers");
+      return;
+    }
+    if (cause instanceof CorruptedFrameException) {
+      fail("it sent a " + cause.getMessage());
       return;
     }
     if (!(cause instanceof IOException) && !(cause.getCause() instanceof IOException)) {
@@ -294,7 +298,7 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
     isClosed = true;
     queue.forEach(owner::dequeued);
     queue.clear();
-    owner.execute(frames::release); // this may be called while a frame is delivered
+    decoder.discardInput();
     if (link != null) {
       link.close();
     } else if (channel != null) {

@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
 /// | magic u32 | peer version u8 | shard u32 |  big-endian
 /// ```
 ///
-/// The shard's primary answers with an empty frame ([Frames]). Without a primary, or for an unknown
-/// version, the node closes the connection. Persistent: never change, never reuse.
+/// The shard's primary answers with an empty frame ([MessageFraming]). Without a primary, or for an
+/// unknown version, the node closes the connection. Persistent: never change, never reuse.
 ///
 /// Threads: any.
 public final class TransactionPort {

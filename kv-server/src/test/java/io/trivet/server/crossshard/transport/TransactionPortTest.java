@@ -68,8 +68,8 @@ final class TransactionPortTest {
 
   @Test
   void framesHaveTheirGoldenBytes() {
-    ByteBuf frames = Unpooled.buffer().writeBytes(Frames.empty());
-    Frames.write(abort(7), frames);
+    ByteBuf frames = Unpooled.buffer().writeBytes(MessageFraming.empty());
+    MessageFraming.write(abort(7), frames);
     assertThat(ByteBufUtil.hexDump(frames))
         .isEqualTo("00000000" + "00000016" + "04" + "00000001" + "00".repeat(15) + "07" + "00");
   }
@@ -196,7 +196,7 @@ final class TransactionPortTest {
       DataInputStream in = new DataInputStream(socket.getInputStream());
       assertThat(in.readInt()).isZero();
       ByteBuf frames = Unpooled.buffer();
-      Frames.write(abort(1), frames);
+      MessageFraming.write(abort(1), frames);
       frames.writeInt(1 << 20).writeZero(1_000);
       socket.getOutputStream().write(ByteBufUtil.getBytes(frames));
 
@@ -233,7 +233,7 @@ final class TransactionPortTest {
     try (Socket socket = greet(2, 3, 2)) {
       assertThat(new DataInputStream(socket.getInputStream()).readInt()).isZero();
       ByteBuf frame = Unpooled.buffer();
-      Frames.write(abort(1), frame);
+      MessageFraming.write(abort(1), frame);
       socket.getOutputStream().write(ByteBufUtil.getBytes(frame));
       assertThat(primary.events.take()).isEqualTo(abort(1));
       TransactionMessage large =
