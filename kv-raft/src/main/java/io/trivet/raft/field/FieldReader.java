@@ -27,6 +27,7 @@ public final class FieldReader<E extends Exception> {
   private final boolean isBigEndian;
   private final Function<String, E> errors;
   private ByteBuf in = Unpooled.EMPTY_BUFFER;
+  private int start;
 
   /// A reader that has no input until it wraps some.
   ///
@@ -39,6 +40,7 @@ public final class FieldReader<E extends Exception> {
   /// Reads this buffer from now on, and advances its reader index. The caller still owns it.
   public FieldReader<E> wrap(ByteBuf buffer) {
     in = buffer;
+    start = buffer.readerIndex();
     return this;
   }
 
@@ -150,7 +152,7 @@ public final class FieldReader<E extends Exception> {
 
   /// An exception with the reason and the current position.
   public E malformed(String reason) {
-    return errors.apply(reason + ", before byte " + in.readerIndex());
+    return errors.apply(reason + ", before byte " + (in.readerIndex() - start));
   }
 
   private byte[] copy(int length, int maxBytes) throws E {

@@ -58,7 +58,7 @@ public final class AddressBook {
         .pipeline()
         .addLast(
             new ReadTimeoutHandler(SILENT_SECONDS),
-            FrameDecoder.of(ANSWER, ByteBuf::retain),
+            FrameDecoder.of(ANSWER, ByteBuf::retainedSlice),
             new Reader(text -> {
               answered.accept(parse(text));
               var _ = channel.close();

@@ -28,7 +28,8 @@ public final class FrameDecoder extends ByteToMessageDecoder {
   public interface Parser {
     /// Throws [FrameSpec#malformed] if the content is invalid.
     ///
-    /// @param content valid during the call; a message that keeps a slice must retain it
+    /// @param content its readable bytes are the content, during the call only; a message may keep
+    ///   a retained slice
     Object parse(ByteBuf content);
   }
 
@@ -124,10 +125,21 @@ public final class FrameDecoder extends ByteToMessageDecoder {
       throw spec.malformed("a frame of " + Integer.toUnsignedString(length) + " bytes");
     }
     if (in.readableBytes() - Integer.BYTES >= length) {
-      out.add(parser.parse(in.skipBytes(Integer.BYTES).readSlice(length)));
+      out.add(parseInPlace(in.skipBytes(Integer.BYTES), length));
     } else if (onProgress != null) {
       partial = ctx.alloc().directBuffer(length, length);
       continueFrame(partial, in.skipBytes(Integer.BYTES), out);
+    }
+  }
+
+  /// Hides later frames from the parser, which saves allocating a slice for each frame.
+  private Object parseInPlace(ByteBuf in, int length) {
+    int inputEnd = in.writerIndex();
+    int frameEnd = in.readerIndex() + length;
+    try {
+      return parser.parse(in.writerIndex(frameEnd));
+    } finally {
+      in.setIndex(frameEnd, inputEnd);
     }
   }
 
