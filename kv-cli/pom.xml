@@ -37,6 +37,7 @@
     <dependency>
       <groupId>com.moilioncircle</groupId>
       <artifactId>redis-replicator</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.trivet</groupId>

@@ -1,7 +1,7 @@
 package io.trivet.server;
 
-import io.trivet.server.rdb.RdbFile;
-import io.trivet.server.rdb.StoredValueWriter;
+import io.trivet.server.dump.RdbFile;
+import io.trivet.server.dump.StoredValueWriter;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.view.Snapshots;
 import io.trivet.storage.snapshot.Snapshot;

@@ -1,7 +1,7 @@
 package io.trivet.server;
 
 import io.trivet.server.command.LongWords;
-import io.trivet.server.rdb.ValueReader;
+import io.trivet.server.dump.ValueBuilder;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.script.Library;
 import io.trivet.storage.keyspace.Keyspace;
@@ -57,7 +57,7 @@ public final class SnapshotValues implements AutoCloseable {
   /// What RESTORE makes of the payload of a collection; empty if all its fields are due.
   public CollectionValue collection(Bytes payload) throws RefusedException {
     try {
-      return ValueReader.readCollection(payload, txn);
+      return ValueBuilder.readCollection(payload, txn);
     } catch (CommandError e) {
       throw new RefusedException(e.sentence(), e);
     } catch (NoRoomException e) {

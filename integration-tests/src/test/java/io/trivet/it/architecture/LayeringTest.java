@@ -86,7 +86,8 @@ final class LayeringTest {
               "server.config",
               "server.tls",
               "server.reply",
-              "server.resp"),
+              "server.resp",
+              "server.rdb"),
           layer(
               "Commit protocols",
               "server.commit",
@@ -108,7 +109,7 @@ final class LayeringTest {
           layer(
               "Commands",
               "server.command",
-              "server.rdb",
+              "server.dump",
               "server.command.*",
               "server.crossshard.strategy"),
           layer(
@@ -310,17 +311,6 @@ final class LayeringTest {
             .resideInAnyPackage("com.alipay..", "com.google.protobuf.."));
   }
 
-  @Test
-  void onlyOnePackageMeetsTheReaderOfRedisFormats() {
-    check(
-        noClasses()
-            .that()
-            .resideOutsideOfPackage("io.trivet.cli.rdb..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("com.moilioncircle.."));
-  }
-
   /// ADR 0054.
   @Test
   void onlyOnePackageNamesTheKernelsFiles() {
@@ -368,7 +358,8 @@ final class LayeringTest {
             .should()
             .dependOnClassesThat(
                 resideInAPackage("io.trivet.server.*..")
-                    .and(resideOutsideOfPackage("io.trivet.server.web"))));
+                    .and(resideOutsideOfPackage("io.trivet.server.web"))
+                    .and(resideOutsideOfPackage("io.trivet.server.rdb"))));
   }
 
   @Test

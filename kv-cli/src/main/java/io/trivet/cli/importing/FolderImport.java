@@ -84,7 +84,7 @@ final class FolderImport {
       warnings.print(progress);
       long rest = DataFiles.contentBytes(file) - input.position();
       if (rest > 0) {
-        throw "*#".indexOf(input.read()) >= 0
+        throw "*#".indexOf(input.octet()) >= 0
             ? hasCommands(file)
             : new IOException("%s has %,d extra bytes after the RDB data".formatted(file, rest));
       }

@@ -46,11 +46,7 @@ final class PartLoader implements Part.Sink {
     switch (part.kind()) {
       case RPUSH -> loader.pushLast(last);
       case SADD -> loader.add(last);
-      case ZADD -> {
-        double score = Part.score(first);
-        require(!Double.isNaN(score), "a score that is not a number");
-        loader.put(last, score);
-      }
+      case ZADD -> loader.put(last, Part.score(first));
       case HSET -> {
         endField(HashValue.NEVER);
         field = part.words();

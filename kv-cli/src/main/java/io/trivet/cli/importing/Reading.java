@@ -5,6 +5,7 @@ import io.trivet.cli.rdb.DamagedInputException;
 import io.trivet.cli.rdb.SnapshotReader;
 import io.trivet.cli.rdb.Value;
 import io.trivet.cli.resp.RespValue;
+import io.trivet.server.rdb.PayloadFooter;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.Arrays;
@@ -79,7 +80,7 @@ record Reading(@Nullable Bytes dump, Value.@Nullable Large large, long expiresAt
   }
 
   private static int bodyBytes(Bytes dump) {
-    return Math.max(0, dump.length() - Value.Payload.FOOTER_BYTES);
+    return Math.max(0, dump.length() - PayloadFooter.BYTES);
   }
 
   private static boolean haveEqualDigests(

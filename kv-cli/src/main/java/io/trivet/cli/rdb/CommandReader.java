@@ -19,7 +19,7 @@ public final class CommandReader {
       if (!isInAnnotation && input.peek() != '#' && input.peek() != '\n') {
         return true;
       }
-      isInAnnotation = input.read() != '\n';
+      isInAnnotation = input.octet() != '\n';
     }
     return false;
   }
@@ -29,14 +29,14 @@ public final class CommandReader {
   /// @throws java.io.EOFException if the input ends before its last byte
   public static List<Bytes> read(RedisInput input) throws IOException {
     input.require(
-        hasNext(input, Long.MAX_VALUE) && input.read() == '*', "something that is no command");
+        hasNext(input, Long.MAX_VALUE) && input.octet() == '*', "something that is no command");
     long count = number(input);
     input.require(count > 0, "a command without words");
     List<Bytes> words = new ArrayList<>((int) Math.min(count, 16));
     for (; count > 0; count--) {
-      input.require(input.read() == '$', "something that is no word of a command");
-      words.add(Bytes.of(input.bytes(number(input))));
-      input.require(input.read() == '\r' && input.read() == '\n', "a word without its end");
+      input.require(input.octet() == '$', "something that is no word of a command");
+      words.add(input.take(number(input)));
+      input.require(input.octet() == '\r' && input.octet() == '\n', "a word without its end");
     }
     return words;
   }
@@ -44,11 +44,11 @@ public final class CommandReader {
   private static long number(RedisInput input) throws IOException {
     long number = 0;
     int digits = 0;
-    for (int next = input.read(); next != '\r'; next = input.read()) {
+    for (int next = input.octet(); next != '\r'; next = input.octet()) {
       input.require(next >= '0' && next <= '9' && ++digits <= MOST_DIGITS, "a malformed length");
       number = number * 10 + next - '0';
     }
-    input.require(input.read() == '\n' && digits > 0, "a malformed length");
+    input.require(input.octet() == '\n' && digits > 0, "a malformed length");
     return number;
   }
 }

@@ -9,9 +9,4 @@ public final class DamagedInputException extends IOException {
   public DamagedInputException(String message) {
     super(message);
   }
-
-  /// What the library throws at bytes that it does not expect.
-  DamagedInputException(String message, Throwable cause) {
-    super(message, cause);
-  }
 }

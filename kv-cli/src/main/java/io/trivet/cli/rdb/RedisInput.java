@@ -1,13 +1,13 @@
 package io.trivet.cli.rdb;
 
-import com.moilioncircle.redis.replicator.Constants;
-import com.moilioncircle.redis.replicator.io.RedisInputStream;
-import com.moilioncircle.redis.replicator.rdb.BaseRdbParser;
-import com.moilioncircle.redis.replicator.util.ByteArray;
-import com.moilioncircle.redis.replicator.util.Lzf;
+import io.trivet.server.rdb.Crc64;
+import io.trivet.server.rdb.MalformedRdbException;
+import io.trivet.server.rdb.RdbInput;
+import io.trivet.server.rdb.RdbReader;
 import io.trivet.storage.value.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Every method that reads throws an [EOFException] at the end.
 ///
 /// Threads: one.
-public final class RedisInput extends RedisInputStream {
+public final class RedisInput implements RdbInput, Closeable {
   /// Of one string or value: it is on the heap three times on its way.
   static final int MOST_BYTES =
       (int) Math.min(Integer.MAX_VALUE - 64, Runtime.getRuntime().maxMemory() / 4);
@@ -36,6 +36,13 @@ public final class RedisInput extends RedisInputStream {
   }
 
   private final Source source;
+  private final InputStream in;
+
+  /// The unread bytes are `buf[head, tail)`.
+  private final byte[] buf;
+
+  private int head;
+  private int tail;
 
   /// The position of the buffer's first byte.
   private long start;
@@ -66,7 +73,8 @@ public final class RedisInput extends RedisInputStream {
 
   private RedisInput(Source source, long position, int bufferBytes, boolean isSumming)
       throws IOException {
-    super(source.from(position), bufferBytes);
+    this.in = source.from(position);
+    this.buf = new byte[bufferBytes];
     this.source = source;
     this.start = position;
     this.isSumming = isSumming;
@@ -99,7 +107,7 @@ public final class RedisInput extends RedisInputStream {
   }
 
   @Override
-  public int read() throws IOException {
+  public int octet() throws IOException {
     if (head == tail) {
       fill();
     }
@@ -107,21 +115,23 @@ public final class RedisInput extends RedisInputStream {
   }
 
   @Override
-  public int read(byte[] target, int from, int length) throws IOException {
+  public Bytes take(long length) throws IOException {
+    requireRoom(length);
+    byte[] target = new byte[(int) length];
     for (int done = 0; done < length; ) {
       if (head == tail) {
         fill();
       }
-      int count = Math.min(length - done, tail - head);
-      System.arraycopy(buf, head, target, from + done, count);
+      int count = Math.min(target.length - done, tail - head);
+      System.arraycopy(buf, head, target, done, count);
       head += count;
       done += count;
     }
-    return length;
+    return Bytes.of(target);
   }
 
   @Override
-  public long skip(long length) throws IOException {
+  public void skip(long length) throws IOException {
     require(length >= 0, "a negative length");
     for (long left = length; left > 0; ) {
       if (head == tail) {
@@ -131,18 +141,21 @@ public final class RedisInput extends RedisInputStream {
       head += count;
       left -= count;
     }
-    return length;
   }
 
   @Override
-  public ByteArray readBytes(long length) throws IOException {
-    return new ByteArray(bytes(length));
+  public long left() {
+    return Long.MAX_VALUE;
   }
 
   @Override
-  protected void fill() throws IOException {
+  public void close() throws IOException {
+    in.close();
+  }
+
+  private void fill() throws IOException {
     if (isSumming) {
-      checksum = Checksum.of(checksum, buf, 0, tail);
+      checksum = Crc64.continued(checksum, buf, tail);
     }
     if (keptFrom != NOT_KEEPING) {
       if (start + tail - keptStart <= keptLimit) {
@@ -160,57 +173,15 @@ public final class RedisInput extends RedisInputStream {
     tail = count;
   }
 
-  /// So many bytes as they are.
-  byte[] bytes(long length) throws IOException {
-    requireRoom(length);
-    byte[] bytes = new byte[(int) length];
-    var _ = read(bytes, 0, bytes.length);
-    return bytes;
-  }
-
-  /// A number in the encoding of lengths.
-  long length() throws IOException {
-    BaseRdbParser.Len length = new BaseRdbParser(this).rdbLoadLen();
-    require(!length.encoded, "a string where a length belongs");
-    return length.len;
-  }
-
-  /// A string in any of its encodings.
-  Bytes string() throws IOException {
-    BaseRdbParser.Len length = new BaseRdbParser(this).rdbLoadLen();
-    if (!length.encoded) {
-      return Bytes.of(bytes(length.len));
-    }
-    if (length.len != Constants.RDB_ENC_LZF) {
-      require(length.len < Constants.RDB_ENC_LZF, "a string in an unknown encoding");
-      return Bytes.utf8(Integer.toString(readInt(1 << length.len)));
-    }
-    long compressedBytes = length();
-    long expandedBytes = length();
-    requireRoom(expandedBytes);
-    return Bytes.of(Lzf.decode(readBytes(compressedBytes), expandedBytes).first());
-  }
-
-  /// Skips a string, and returns about how many bytes it has when it is decompressed.
-  long skipString() throws IOException {
-    BaseRdbParser.Len length = new BaseRdbParser(this).rdbLoadLen();
-    if (!length.encoded) {
-      return skip(length.len);
-    }
-    if (length.len != Constants.RDB_ENC_LZF) {
-      require(length.len < Constants.RDB_ENC_LZF, "a string in an unknown encoding");
-      return skip(1 << length.len);
-    }
-    long compressedBytes = length();
-    long expandedBytes = length();
-    var _ = skip(compressedBytes);
-    return expandedBytes;
+  /// A reader of the following bytes, for strings of up to [#MOST_BYTES].
+  RdbReader reader() {
+    return RdbReader.of(this, this::requireRoom);
   }
 
   /// The sum of all that was read; from now on none is made.
   long takeChecksum() {
     isSumming = false;
-    return Checksum.of(checksum, buf, 0, head);
+    return Crc64.continued(checksum, buf, head);
   }
 
   /// Keeps what is read from now on, up to a limit.
@@ -245,7 +216,12 @@ public final class RedisInput extends RedisInputStream {
     }
   }
 
-  DamagedInputException damage(String found) {
+  /// Adds the current position to an error of the decoder.
+  DamagedInputException damage(MalformedRdbException malformed) {
+    return damage(String.valueOf(malformed.getMessage()));
+  }
+
+  private DamagedInputException damage(String found) {
     return new DamagedInputException("corrupt data: " + found + " before byte " + position());
   }
 

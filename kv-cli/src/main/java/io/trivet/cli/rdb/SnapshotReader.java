@@ -1,6 +1,10 @@
 package io.trivet.cli.rdb;
 
-import com.moilioncircle.redis.replicator.Constants;
+import io.trivet.server.rdb.ForeignData;
+import io.trivet.server.rdb.MalformedRdbException;
+import io.trivet.server.rdb.RdbOpcode;
+import io.trivet.server.rdb.RdbReader;
+import io.trivet.server.rdb.RdbVersion;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -17,9 +21,6 @@ public final class SnapshotReader {
   public static final long NEVER = 0;
 
   private static final int FIRST_VERSION_WITH_CHECKSUM = 5;
-
-  /// Valkey 9. Redis uses the number for [ValueCutter#KEY_METADATA].
-  private static final int SLOT_IMPORT = 243;
 
   /// Auxiliary fields that describe the server and the file, not the data.
   private static final Set<String> SERVER_FIELDS =
@@ -49,6 +50,7 @@ public final class SnapshotReader {
   }
 
   private final RedisInput input;
+  private final RdbReader reader;
   private final RdbVersion version;
   private final Sink sink;
   private final ValueCutter values;
@@ -60,6 +62,7 @@ public final class SnapshotReader {
     this.input = input;
     this.version = version;
     this.sink = sink;
+    reader = input.reader();
     values = new ValueCutter(input, version);
   }
 
@@ -72,54 +75,55 @@ public final class SnapshotReader {
   ///
   /// @throws DamagedInputException also when all went to the sink, if the checksum is wrong
   public static void read(RedisInput input, Sink sink) throws IOException {
-    String head = new String(input.bytes(9), StandardCharsets.ISO_8859_1);
+    String head = new String(input.take(9).array(), StandardCharsets.ISO_8859_1);
     input.require(head.matches("REDIS\\d{4}|VALKEY\\d{3}"), "no RDB header");
     RdbVersion version = new RdbVersion(Integer.parseInt(head.replaceAll("\\D", "")));
     if (!version.isKnown()) {
       sink.warning("The snapshot has the " + version.text() + "; verify the imported data");
     }
-    SnapshotReader reader = new SnapshotReader(input, version, sink);
+    SnapshotReader snapshot = new SnapshotReader(input, version, sink);
     try {
-      for (int type = input.read(); type != Constants.RDB_OPCODE_EOF; type = input.read()) {
-        reader.item(type);
+      for (int type = input.octet(); type != RdbOpcode.END; type = input.octet()) {
+        snapshot.item(type);
       }
-    } catch (AssertionError | IndexOutOfBoundsException e) {
-      throw new DamagedInputException("corrupt data before byte " + input.position(), e);
+    } catch (MalformedRdbException e) {
+      throw input.damage(e);
     }
     long computed = input.takeChecksum();
     if (version.number() >= FIRST_VERSION_WITH_CHECKSUM) {
-      long written = input.readLong(Long.BYTES);
+      long written = snapshot.reader.int64();
       input.require(written == 0 || written == computed, "a wrong checksum"); // 0: rdbchecksum no
     }
   }
 
   private void item(int type) throws IOException {
     switch (type) {
-      case Constants.RDB_OPCODE_SELECTDB -> database = Math.clamp(input.length(), 0, 1 << 30);
-      case Constants.RDB_OPCODE_EXPIRETIME -> expireAt(1000L * input.readInt(Integer.BYTES));
-      case Constants.RDB_OPCODE_EXPIRETIME_MS -> expireAt(input.readLong(Long.BYTES));
-      case Constants.RDB_OPCODE_FUNCTION2 -> sink.library(input.string());
-      case Constants.RDB_OPCODE_MODULE_AUX ->
-          sink.warning("Data of the module " + values.module() + " is not imported");
-      case Constants.RDB_OPCODE_FREQ -> {
-        input.bytes(1);
+      case RdbOpcode.SELECT -> database = Math.clamp(reader.length(), 0, 1 << 30);
+      case RdbOpcode.EXPIRES_AT_SECONDS -> expireAt(1000L * reader.signed(Integer.BYTES));
+      case RdbOpcode.EXPIRES_AT -> expireAt(reader.int64());
+      case RdbOpcode.LIBRARY -> sink.library(reader.string());
+      case RdbOpcode.MODULE_AUX ->
+          sink.warning(
+              "Data of the module " + new ForeignData(input).skipModule() + " is not imported");
+      case RdbOpcode.FREQUENCY -> {
+        input.skip(1);
         sink.warning("LFU access counters are not imported, so eviction treats all keys as new");
       }
-      case Constants.RDB_OPCODE_IDLE -> {
+      case RdbOpcode.IDLE -> {
         passLengths(1);
         sink.warning("LRU idle times are not imported, so eviction treats all keys as new");
       }
-      case Constants.RDB_OPCODE_RESIZEDB -> passLengths(2);
-      case Constants.RDB_OPCODE_SLOT_INFO -> {
+      case RdbOpcode.SIZES -> passLengths(2);
+      case RdbOpcode.SLOT_INFO -> {
         passLengths(3);
         sink.clusterNode();
       }
-      case Constants.RDB_OPCODE_AUX -> auxiliary(input.string().toString(), input.string());
-      case SLOT_IMPORT -> {
+      case RdbOpcode.AUX -> auxiliary(reader.string().toString(), reader.string());
+      case RdbOpcode.SLOT_IMPORT -> { // in Redis, KEY_METADATA
         if (version.isValkey()) {
           slotImport();
         } else {
-          values.keyMetadata();
+          new ForeignData(input).skipKeyMetadata();
           sink.warning(Value.METADATA_WARNING);
         }
       }
@@ -129,7 +133,7 @@ public final class SnapshotReader {
 
   private void key(int type) throws IOException {
     values.requireKnown(type);
-    Bytes key = input.string();
+    Bytes key = reader.string();
     Value value = values.cut(type);
     if (!importingSlots.isEmpty() && importingSlots.get(Slot.of(key.array()))) {
       value = new Value.Foreign("a copy from an unfinished slot migration; another node owns it");
@@ -160,10 +164,10 @@ public final class SnapshotReader {
   /// A job name, a count, and the first and last slot of each range. Valkey hides the keys of these
   /// slots until the migration completes.
   private void slotImport() throws IOException {
-    input.string();
-    for (long ranges = input.length(); ranges > 0; ranges--) {
-      long first = input.length();
-      long last = input.length();
+    reader.string();
+    for (long ranges = reader.length(); ranges > 0; ranges--) {
+      long first = reader.length();
+      long last = reader.length();
       input.require(first >= 0 && first <= last && last < Slot.COUNT, "an invalid slot range");
       importingSlots.set((int) first, (int) last + 1);
     }
@@ -176,7 +180,7 @@ public final class SnapshotReader {
 
   private void passLengths(int count) throws IOException {
     for (int i = 0; i < count; i++) {
-      input.length();
+      reader.length();
     }
   }
 }

@@ -1,6 +1,5 @@
 /// What a Redis writes, read from the outside: snapshots, payloads of DUMP, and logs of commands.
-/// The layouts of values are known to redis-replicator, which no other package sees (ADR-0029);
-/// ziplists and listpacks are read by [io.trivet.server.PackedElements].
+/// [io.trivet.server.rdb.ValueReader] decodes the values, as it does for RESTORE (ADR 0170).
 ///
 /// It knows no connection and no file names.
 ///

@@ -1,10 +1,12 @@
 package io.trivet.server.rdb;
 
+import static io.trivet.server.rdb.MalformedRdbException.require;
+
 import io.trivet.storage.value.Bytes;
 
 /// A place in untrusted bytes. Reading beyond their end is a bad payload, so no decoder checks
 /// bounds itself.
-final class ByteCursor {
+public final class ByteCursor implements RdbInput {
   private final byte[] bytes;
   private final int end;
   private int position;
@@ -14,27 +16,29 @@ final class ByteCursor {
   }
 
   /// Over `bytes[0, end)`.
-  ByteCursor(byte[] bytes, int end) {
+  public ByteCursor(byte[] bytes, int end) {
     this.bytes = bytes;
     this.end = end;
   }
 
-  int position() {
+  /// The index of the next byte.
+  public int position() {
     return position;
   }
 
-  int left() {
-    return end - position;
+  @Override
+  public long left() {
+    return (long) end - position;
   }
 
   /// The next byte, unsigned, which is not taken.
   int peek() {
-    Payload.require(position < end);
+    require(position < end);
     return bytes[position] & 0xFF;
   }
 
-  /// Takes a byte, unsigned.
-  int octet() {
+  @Override
+  public int octet() {
     int octet = peek();
     position++;
     return octet;
@@ -59,15 +63,23 @@ final class ByteCursor {
     return number;
   }
 
-  /// Takes a copy of so many bytes.
-  Bytes take(long length) {
+  @Override
+  public Bytes take(long length) {
     int from = position;
     skip(length);
     return Bytes.copyOf(bytes, from, position);
   }
 
-  void skip(long length) {
-    Payload.require(length >= 0 && length <= left());
+  /// Takes bytes into `target[at, at + length)`.
+  void copyTo(byte[] target, int at, int length) {
+    int from = position;
+    skip(length);
+    System.arraycopy(bytes, from, target, at, length);
+  }
+
+  @Override
+  public void skip(long length) {
+    require(length >= 0 && length <= left());
     position += (int) length;
   }
 }

@@ -1,5 +1,7 @@
 package io.trivet.server.rdb;
 
+import static io.trivet.server.rdb.MalformedRdbException.require;
+
 import io.trivet.server.bytes.Int64Text;
 import io.trivet.storage.value.Bytes;
 
@@ -17,8 +19,8 @@ final class Intset implements Elements {
   Intset(Bytes intset) {
     input = new ByteCursor(intset);
     width = (int) input.signed(Integer.BYTES);
-    Payload.require(width == Short.BYTES || width == Integer.BYTES || width == Long.BYTES);
-    Payload.require(input.littleEndian(Integer.BYTES) * width == input.left());
+    require(width == Short.BYTES || width == Integer.BYTES || width == Long.BYTES);
+    require(input.littleEndian(Integer.BYTES) * width == input.left());
   }
 
   @Override
@@ -29,7 +31,7 @@ final class Intset implements Elements {
   @Override
   public Bytes next() {
     long number = input.signed(width);
-    Payload.require(isFirst || number > last);
+    require(isFirst || number > last);
     isFirst = false;
     last = number;
     return Int64Text.format(number);

@@ -1,5 +1,7 @@
 package io.trivet.server.rdb;
 
+import static io.trivet.server.rdb.MalformedRdbException.require;
+
 import io.trivet.server.bytes.Int64Text;
 import io.trivet.storage.value.Bytes;
 
@@ -34,7 +36,7 @@ public final class Listpack implements Elements {
   /// Over all of `listpack`.
   public Listpack(Bytes listpack) {
     input = new ByteCursor(listpack);
-    Payload.require(input.littleEndian(Integer.BYTES) == listpack.length());
+    require(input.littleEndian(Integer.BYTES) == listpack.length());
     promised = input.littleEndian(Short.BYTES);
   }
 
@@ -43,7 +45,7 @@ public final class Listpack implements Elements {
     if (input.peek() != END) {
       return true;
     }
-    Payload.require(input.left() == 1 && (promised == taken || promised == UNKNOWN_COUNT));
+    require(input.left() == 1 && (promised == taken || promised == UNKNOWN_COUNT));
     return false;
   }
 
@@ -56,16 +58,9 @@ public final class Listpack implements Elements {
     if (width > 2 && input.peek() != 0) {
       width = Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(size), 7);
     }
-    Payload.require(input.bigEndian(width) == backLength(size, width));
+    require(input.bigEndian(width) == backLength(size, width));
     taken++;
     return element;
-  }
-
-  /// The next element, which must be a number.
-  public long nextInteger() {
-    Bytes digits = next();
-    Payload.require(Int64Text.isInt64(digits));
-    return Int64Text.parse(digits);
   }
 
   private Bytes element(int first) {
@@ -88,7 +83,7 @@ public final class Listpack implements Elements {
       case INTEGER_24 -> Int64Text.format(input.signed(3));
       case INTEGER_32 -> Int64Text.format(input.signed(4));
       case INTEGER_64 -> Int64Text.format(input.signed(8));
-      default -> throw Payload.malformed();
+      default -> throw new MalformedRdbException();
     };
   }
 

@@ -1,5 +1,7 @@
 package io.trivet.server.rdb;
 
+import static io.trivet.server.rdb.MalformedRdbException.require;
+
 import io.trivet.storage.value.Bytes;
 
 /// Expands what Redis has compressed with LZF.
@@ -26,12 +28,19 @@ final class Lzf {
       int kind = control >>> 5;
       int run = kind == 0 ? control + 1 : kind + 2 + (kind == LONG_MATCH ? input.octet() : 0);
       int distance = kind == 0 ? 0 : (((control & 0x1F) << Byte.SIZE) | input.octet()) + 1;
-      Payload.require(run <= length - end && distance <= end);
-      for (int last = end + run; end < last; end++) { // a match may overlap what it makes
-        output[end] = kind == 0 ? (byte) input.octet() : output[end - distance];
+      require(run <= length - end && distance <= end);
+      if (kind == 0) {
+        input.copyTo(output, end, run);
+      } else if (distance >= run) {
+        System.arraycopy(output, end - distance, output, end, run);
+      } else {
+        for (int at = end; at < end + run; at++) { // the match overlaps its own output
+          output[at] = output[at - distance];
+        }
       }
+      end += run;
     }
-    Payload.require(end == length);
+    require(end == length);
     return Bytes.of(output);
   }
 }

@@ -1,74 +1,71 @@
 package io.trivet.server.rdb;
 
-import io.trivet.server.reply.CommandError;
-import io.trivet.server.reply.ErrorText;
+import io.trivet.storage.value.ValueType;
+import org.jspecify.annotations.Nullable;
 
 /// The first byte of a value: its type and how it is laid out. Redis and Valkey share the numbers
 /// up to 21, and assign the following ones independently.
-final class RdbType {
-  static final int STRING = 0;
-  static final int LIST = 1;
-  static final int SET = 2;
-  static final int ZSET_TEXT_SCORES = 3;
-  static final int HASH = 4;
-  static final int ZSET = 5;
-  static final int HASH_ZIPMAP = 9;
-  static final int LIST_ZIPLIST = 10;
-  static final int SET_INTSET = 11;
-  static final int ZSET_ZIPLIST = 12;
-  static final int HASH_ZIPLIST = 13;
-  static final int LIST_OF_ZIPLISTS = 14;
-  static final int STREAM = 15;
-  static final int HASH_LISTPACK = 16;
-  static final int ZSET_LISTPACK = 17;
-  static final int LIST_OF_LISTPACKS = 18;
-  static final int STREAM_COUNTED = 19;
-  static final int SET_LISTPACK = 20;
-  static final int STREAM_WITH_ACTIVITY = 21;
-  static final int VALKEY_HASH_WITH_TIMES = 22;
-  static final int HASH_WITH_TIMES = 24;
-  static final int HASH_LISTPACK_WITH_TIMES = 25;
-  static final int STREAM_WITH_PRODUCERS = 26;
-  static final int STREAM_WITH_RELEASED = 27;
-
-  private static final int MODULE = 7;
-  private static final int ARRAY = 28;
-
-  /// An opcode that Redis 8.6 puts before the type.
-  private static final int KEY_METADATA = 243;
+public final class RdbType {
+  public static final int STRING = 0;
+  public static final int LIST = 1;
+  public static final int SET = 2;
+  public static final int ZSET_TEXT_SCORES = 3;
+  public static final int HASH = 4;
+  public static final int ZSET = 5;
+  public static final int MODULE = 7;
+  public static final int HASH_ZIPMAP = 9;
+  public static final int LIST_ZIPLIST = 10;
+  public static final int SET_INTSET = 11;
+  public static final int ZSET_ZIPLIST = 12;
+  public static final int HASH_ZIPLIST = 13;
+  public static final int LIST_OF_ZIPLISTS = 14;
+  public static final int STREAM = 15;
+  public static final int HASH_LISTPACK = 16;
+  public static final int ZSET_LISTPACK = 17;
+  public static final int LIST_OF_LISTPACKS = 18;
+  public static final int STREAM_COUNTED = 19;
+  public static final int SET_LISTPACK = 20;
+  public static final int STREAM_WITH_ACTIVITY = 21;
+  public static final int VALKEY_HASH_WITH_TIMES = 22;
+  public static final int HASH_WITH_TIMES = 24;
+  public static final int HASH_LISTPACK_WITH_TIMES = 25;
+  public static final int STREAM_WITH_PRODUCERS = 26;
+  public static final int STREAM_WITH_RELEASED = 27;
+  public static final int ARRAY = 28;
 
   private RdbType() {}
 
   /// The oldest version of RDB that has a type which Trivet writes.
-  static int version(int type) {
+  public static int version(int type) {
     return switch (type) {
-      case HASH_WITH_TIMES -> Payload.FIELD_EXPIRY_VERSION;
-      case STREAM_WITH_RELEASED -> Payload.NEWEST_VERSION;
-      default -> Payload.WRITTEN_VERSION;
+      case HASH_WITH_TIMES -> RdbVersion.FIELD_EXPIRY;
+      case STREAM_WITH_RELEASED -> RdbVersion.NEWEST_OF_REDIS;
+      default -> RdbVersion.WRITTEN;
     };
   }
 
-  /// Whether the dialect of an RDB version means by a number what the constants here say.
-  static boolean isInDialect(int type, int version) {
-    return type <= STREAM_WITH_ACTIVITY
-        || (type == VALKEY_HASH_WITH_TIMES) == (version == Payload.VALKEY_VERSION);
+  /// The data type that a layout holds; null if Trivet has none for it.
+  public static @Nullable ValueType valueType(int type) {
+    return switch (type) {
+      case STRING -> ValueType.STRING;
+      case LIST, LIST_ZIPLIST, LIST_OF_ZIPLISTS, LIST_OF_LISTPACKS -> ValueType.LIST;
+      case SET, SET_INTSET, SET_LISTPACK -> ValueType.SET;
+      case ZSET, ZSET_TEXT_SCORES, ZSET_ZIPLIST, ZSET_LISTPACK -> ValueType.ZSET;
+      case HASH, HASH_ZIPMAP, HASH_ZIPLIST, HASH_LISTPACK -> ValueType.HASH;
+      case STREAM,
+          STREAM_COUNTED,
+          STREAM_WITH_ACTIVITY,
+          STREAM_WITH_PRODUCERS,
+          STREAM_WITH_RELEASED ->
+          ValueType.STREAM;
+      default -> hasFieldTimes(type) ? ValueType.HASH : null;
+    };
   }
 
-  /// The error for a first byte that cannot be restored.
-  static CommandError unsupported(int type, int version) {
-    boolean isOfRedis = version != Payload.VALKEY_VERSION;
-    String what =
-        switch (type) {
-          case MODULE -> "module values are not supported";
-          case ARRAY -> isOfRedis ? "arrays are not supported" : unknown(type, version);
-          case KEY_METADATA ->
-              isOfRedis ? "key metadata of modules is not supported" : unknown(type, version);
-          default -> unknown(type, version);
-        };
-    return new CommandError(ErrorText.PAYLOAD_FORMAT.text() + ": " + what);
-  }
-
-  private static String unknown(int type, int version) {
-    return "unknown value type " + type + " in RDB version " + version;
+  /// Whether a layout holds a hash whose fields can expire.
+  public static boolean hasFieldTimes(int type) {
+    return type == HASH_WITH_TIMES
+        || type == HASH_LISTPACK_WITH_TIMES
+        || type == VALKEY_HASH_WITH_TIMES;
   }
 }

@@ -20,7 +20,7 @@ public final class RdbWriter {
   private long drainedCrc;
 
   /// @param target large enough for all; null: the bytes are only counted
-  RdbWriter(byte @Nullable [] target) {
+  public RdbWriter(byte @Nullable [] target) {
     this(target, null);
   }
 
@@ -30,7 +30,7 @@ public final class RdbWriter {
   }
 
   /// A writer of any number of bytes, whose methods throw [UncheckedIOException]; [#drain] ends it.
-  static RdbWriter into(OutputStream stream) {
+  public static RdbWriter into(OutputStream stream) {
     return new RdbWriter(new byte[BUFFER_BYTES], stream);
   }
 
@@ -110,7 +110,7 @@ public final class RdbWriter {
   }
 
   /// Hands what was written to the stream; returns the CRC-64 of all that it has got.
-  long drain() {
+  public long drain() {
     byte[] bytes = Objects.requireNonNull(target);
     try {
       Objects.requireNonNull(stream, "more bytes than were measured").write(bytes, 0, (int) size);
@@ -122,7 +122,8 @@ public final class RdbWriter {
     return drainedCrc;
   }
 
-  long size() {
+  /// The bytes written since the last [#drain].
+  public long size() {
     return size;
   }
 

@@ -1,111 +1,74 @@
 package io.trivet.server.rdb;
 
-import io.trivet.server.command.GrowingResult;
-import io.trivet.server.command.LongWords;
-import io.trivet.server.reply.CommandError;
-import io.trivet.server.reply.ErrorText;
-import io.trivet.storage.txn.KeyspaceTxn;
+import static io.trivet.server.rdb.MalformedRdbException.require;
+
 import io.trivet.storage.value.Bytes;
-import io.trivet.storage.value.Idempotency;
+import io.trivet.storage.value.ConsumerGroup;
 import io.trivet.storage.value.PendingEntry;
 import io.trivet.storage.value.ProducedEntry;
-import io.trivet.storage.value.ReleasedEntry;
-import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamEntry;
 import io.trivet.storage.value.StreamHead;
 import io.trivet.storage.value.StreamId;
-import io.trivet.storage.value.StreamValue;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
-/// Reads what [StreamWriter] describes, and the layouts before and after: the oldest lacks the
-/// counters of stream and groups, that of Redis 7.2 adds when a consumer was active, and that of
-/// Redis 8.6 the producers.
-///
-/// Ids that do not ascend, a name twice and a pending entry that is neither released nor has
-/// exactly one consumer are malformed.
-final class StreamReader {
-  private static final int EXTENDED_PEER_VERSION = 3;
+/// Decodes the stream layouts that `server.dump.StreamWriter` describes, and their variants: the
+/// oldest lacks the counters of stream and groups, that of Redis 7.2 adds when a consumer was
+/// active, and that of Redis 8.6 the producers.
+public final class StreamReader {
+  /// The flag of an entry that has the fields of its node.
+  public static final int SAME_FIELDS = 2;
+
+  public static final int ID_BYTES = 2 * Long.BYTES;
+
+  private static final int DELETED = 1;
 
   private final RdbReader input;
   private final int type;
-  private final KeyspaceTxn txn;
-  private final StreamValue stream = StreamValue.create();
+  private final StreamSink sink;
 
-  StreamReader(RdbReader input, int type, KeyspaceTxn txn) {
+  StreamReader(RdbReader input, int type, StreamSink sink) {
     this.input = input;
     this.type = type;
-    this.txn = txn;
+    this.sink = sink;
   }
 
-  StreamValue read() {
-    for (int left = input.count(); left > 0; left--) {
-      node(id(input.string()), new Listpack(input.string()));
+  void read() throws IOException {
+    for (long left = input.count(); left > 0; left--) {
+      Bytes base = input.string();
+      Bytes node = input.string();
+      if (!input.isSkipping()) {
+        node(baseId(base), new Listpack(node));
+      }
     }
-    long length = input.length();
-    StreamHead head = new StreamHead(id(), StreamId.MIN, length);
-    if (type != RdbType.STREAM) {
-      var _ = id(); // the first, which the entries tell
-      head = new StreamHead(head.lastId(), id(), input.length());
+    head();
+    for (long left = input.count(); left > 0; left--) {
+      group();
     }
-    Payload.require(
-        length == stream.entries().length() && !stream.entries().lastId().isAfter(head.lastId()));
-    apply(new StreamChange.PutHead(head));
-    for (int left = input.count(); left > 0; left--) {
-      group(input.string());
-    }
+    sink.endGroups();
     if (type >= RdbType.STREAM_WITH_PRODUCERS) {
       producers();
     }
-    if (txn.keyspace().hasOlderPeers() && stream.hasExtendedState()) {
-      throw new CommandError(
-          ErrorText.NEEDS_PEER_VERSION, "a stream with XNACK or IDMP state", EXTENDED_PEER_VERSION);
-    }
-    return stream;
   }
 
-  private void producers() {
-    long durationSeconds = input.length();
-    long maxSize = input.length();
-    Payload.require(durationSeconds >= 1 && durationSeconds <= Idempotency.MAX_DURATION_SECONDS);
-    Payload.require(maxSize >= 1 && maxSize <= Idempotency.MAX_SIZE);
-    for (int producers = input.count(); producers > 0; producers--) {
-      Bytes name = input.string();
-      for (int left = input.count(); left > 0; left--) {
-        ProducedEntry entry = new ProducedEntry(name, input.string(), id());
-        Payload.require(stream.producers().find(name, entry.idempotentId()) == null);
-        LongWords.requireElement(name.length() + entry.idempotentId().length());
-        apply(new StreamChange.PutProduced(entry));
-      }
-    }
-    Idempotency idempotency =
-        new Idempotency((int) durationSeconds, (int) maxSize, input.length(), input.length());
-    Payload.require(idempotency.added() >= 0 && idempotency.duplicates() >= 0);
-    // Redis writes the defaults for every stream, and most need no such state.
-    if (!idempotency.equals(Idempotency.DEFAULT) || !stream.producers().all().isEmpty()) {
-      apply(new StreamChange.PutIdempotency(idempotency));
-    }
-  }
-
-  private void node(StreamId base, Listpack node) {
+  private void node(StreamId base, Listpack node) throws IOException {
     long promised = node.nextInteger() + node.nextInteger();
     List<Bytes> fields = take(node, node.nextInteger());
-    Payload.require(node.nextInteger() == 0);
+    require(node.nextInteger() == 0);
     for (; node.hasNext(); promised--) {
       long flags = node.nextInteger();
       StreamId id =
           new StreamId(base.ms() + node.nextInteger(), base.sequence() + node.nextInteger());
-      boolean isAlike = (flags & StreamWriter.SAME_FIELDS) != 0;
+      boolean isAlike = (flags & SAME_FIELDS) != 0;
       List<Bytes> words = isAlike ? values(fields, node) : take(node, 2 * node.nextInteger());
       var _ = node.nextInteger(); // for walking backwards
-      if ((flags & StreamWriter.DELETED) == 0) {
-        append(new StreamEntry(id, words));
+      if ((flags & DELETED) == 0) {
+        sink.entry(new StreamEntry(id, words));
       }
     }
-    Payload.require(promised == 0);
+    require(promised == 0);
   }
 
   private static List<Bytes> take(Listpack node, long count) {
@@ -125,74 +88,64 @@ final class StreamReader {
     return words;
   }
 
-  private void append(StreamEntry entry) {
-    Payload.require(!entry.words().isEmpty() && entry.id().isAfter(stream.entries().lastId()));
-    LongWords.requireElement(Math.clamp(entry.contentBytes(), 0, Integer.MAX_VALUE));
-    boolean beginsBlock = stream.entries().needsBlockFor(entry, txn.keyspace().limits());
-    apply(new StreamChange.Append(entry, beginsBlock, 0));
+  private void head() throws IOException {
+    long length = input.length();
+    StreamHead head = new StreamHead(id(), StreamId.MIN, length);
+    if (type != RdbType.STREAM) {
+      var _ = id(); // the first, which the entries tell
+      head = new StreamHead(head.lastId(), id(), input.length());
+    }
+    sink.head(head, length);
   }
 
-  private void group(Bytes name) {
-    Payload.require(!stream.groups().containsKey(name));
-    StreamId lastId = id();
-    long entriesRead =
-        type == RdbType.STREAM // of Redis 6, which did not count them
-            ? stream.head().addedUpTo(lastId, stream.entries().firstId(), stream.entries().length())
-            : input.length();
-    apply(new StreamChange.PutGroup(name, lastId, entriesRead));
-    Map<StreamId, PendingEntry> unowned = new TreeMap<>();
-    for (int left = input.count(); left > 0; left--) {
-      PendingEntry entry = new PendingEntry(rawId(), input.int64(), input.length());
-      Payload.require(unowned.put(entry.id(), entry) == null);
+  private void group() throws IOException {
+    sink.group(
+        input.string(), id(), type == RdbType.STREAM ? ConsumerGroup.UNKNOWN : input.length());
+    for (long left = input.count(); left > 0; left--) {
+      sink.pending(new PendingEntry(rawId(), input.int64(), input.length()));
     }
-    for (int left = input.count(); left > 0; left--) {
-      consumer(name, input.string(), unowned);
+    for (long left = input.count(); left > 0; left--) {
+      consumer();
     }
-    int released = type == RdbType.STREAM_WITH_RELEASED ? input.count() : 0;
-    for (int order = 0; order < released; order++) {
-      PendingEntry entry = remove(unowned);
-      apply(
-          new StreamChange.Release(
-              name, List.of(new ReleasedEntry(entry.id(), order, entry.deliveries()))));
+    for (long left = type == RdbType.STREAM_WITH_RELEASED ? input.count() : 0; left > 0; left--) {
+      sink.released(rawId());
     }
-    Payload.require(unowned.isEmpty());
+    sink.endGroup();
   }
 
-  private void consumer(Bytes group, Bytes name, Map<StreamId, PendingEntry> unowned) {
+  private void consumer() throws IOException {
+    Bytes name = input.string();
     long seenAtMs = input.int64();
-    long activeAtMs = type >= RdbType.STREAM_WITH_ACTIVITY ? input.int64() : seenAtMs;
-    int before = stream.size();
-    apply(new StreamChange.PutConsumer(group, name, seenAtMs, activeAtMs));
-    Payload.require(stream.size() > before);
-    for (int left = input.count(); left > 0; left--) {
-      apply(new StreamChange.PutPending(group, name, List.of(remove(unowned))));
+    sink.consumer(name, seenAtMs, type >= RdbType.STREAM_WITH_ACTIVITY ? input.int64() : seenAtMs);
+    for (long left = input.count(); left > 0; left--) {
+      sink.owned(rawId());
     }
   }
 
-  /// Takes out the pending entry whose id comes next.
-  private PendingEntry remove(Map<StreamId, PendingEntry> unowned) {
-    PendingEntry entry = unowned.remove(rawId());
-    if (entry == null) {
-      throw Payload.malformed();
+  private void producers() throws IOException {
+    long durationSeconds = input.length();
+    long maxSize = input.length();
+    long producers = input.count();
+    sink.producerSettings(durationSeconds, maxSize, producers);
+    for (; producers > 0; producers--) {
+      Bytes name = input.string();
+      for (long left = input.count(); left > 0; left--) {
+        sink.produced(new ProducedEntry(name, input.string(), id()));
+      }
     }
-    return entry;
+    sink.producerCounters(input.length(), input.length());
   }
 
-  private void apply(StreamChange change) {
-    stream.apply(change);
-    GrowingResult.requireRoom(stream, txn);
-  }
-
-  private StreamId id() {
+  private StreamId id() throws IOException {
     return new StreamId(input.length(), input.length());
   }
 
-  private StreamId rawId() {
-    return id(input.raw(StreamWriter.ID_BYTES));
+  private StreamId rawId() throws IOException {
+    return new StreamId(input.bigEndian(Long.BYTES), input.bigEndian(Long.BYTES));
   }
 
-  private static StreamId id(Bytes raw) {
-    Payload.require(raw.length() == StreamWriter.ID_BYTES);
+  private static StreamId baseId(Bytes raw) {
+    require(raw.length() == ID_BYTES);
     ByteBuffer numbers = ByteBuffer.wrap(raw.array());
     return new StreamId(numbers.getLong(), numbers.getLong());
   }

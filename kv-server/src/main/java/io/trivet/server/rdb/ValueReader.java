@@ -1,178 +1,130 @@
 package io.trivet.server.rdb;
 
-import io.trivet.server.bytes.Float64Text;
-import io.trivet.server.command.GrowingResult;
-import io.trivet.server.command.LongWords;
-import io.trivet.storage.txn.KeyspaceTxn;
-import io.trivet.storage.value.Bytes;
-import io.trivet.storage.value.CollectionValue;
-import io.trivet.storage.value.EncodingLimits;
-import io.trivet.storage.value.HashValue;
-import io.trivet.storage.value.ListValue;
-import io.trivet.storage.value.PutOutcome;
-import io.trivet.storage.value.SetValue;
-import io.trivet.storage.value.ZSetValue;
-import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
+import static io.trivet.server.rdb.MalformedRdbException.require;
 
-/// Makes a value of a payload, in any layout that Redis up to 8.8 or Valkey up to 9.1 writes for
-/// the types that Trivet has.
+import io.trivet.server.bytes.Float64Text;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ValueType;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.function.Function;
+
+/// Decodes a collection into a [ValueSink], from any layout of Redis up to 8.8 or Valkey up to 9.1.
+/// It holds one element or one compact container at a time.
 ///
-/// Elements are added one by one, as commands would add them: so the value is sound whatever the
-/// payload claims, and is encoded by this node's limits. A member twice, a score that is no number
-/// and a collection without elements are malformed.
+/// Most layouts are a count followed by items, or one container in a string. Hashes with expiring
+/// fields have three:
+///
+/// ```
+/// plain      earliest time: 8 bytes | count | (distance: a length, field, value) ...
+/// listpack   earliest time: 8 bytes | listpack of (field, value, time) ...
+/// Valkey     count | (field, value, time: 8 bytes, -1 for none) ...
+/// ```
+///
+/// Times are Unix milliseconds, and a distance is `time - earliest + 1`. In Redis, both are 0 for a
+/// field that does not expire.
 public final class ValueReader {
   private static final int PLAIN_NODE = 1;
   private static final int PACKED_NODE = 2;
 
+  private final int type;
   private final RdbReader input;
-  private final KeyspaceTxn txn;
-  private final EncodingLimits limits;
+  private final ValueSink sink;
 
-  private ValueReader(RdbReader input, KeyspaceTxn txn) {
+  private ValueReader(int type, RdbReader input, ValueSink sink) {
+    this.type = type;
     this.input = input;
-    this.txn = txn;
-    this.limits = txn.keyspace().limits();
+    this.sink = sink;
   }
 
-  /// Reads a payload, and changes nothing.
+  /// Reads a collection up to its last byte. With an [RdbReader#skipping] reader, containers are
+  /// neither opened nor checked, so the sink does not get their elements.
   ///
-  /// @throws CommandError if it is damaged or malformed
-  /// @throws io.trivet.storage.keyspace.NoRoomException if the value outgrows memory
-  public static Restored read(Bytes payload, KeyspaceTxn txn) {
-    RdbReader input = Payload.open(payload);
-    int type = input.octet();
-    if (type == RdbType.STRING) {
-      Bytes string = input.string();
-      return (key, expiresAtMs) -> {
-        if (string.length() > payload.length()) { // the dispatcher has seen to the request's bytes
-          txn.keyspace().requireRoom(string.length(), false);
+  /// @param type an [RdbType] that the caller has checked with [RdbVersion#hasType]
+  /// @throws MalformedRdbException possibly after the sink has received some elements
+  public static void read(int type, RdbReader input, ValueSink sink) throws IOException {
+    if (RdbType.valueType(type) == ValueType.STREAM) {
+      new StreamReader(input, type, sink.stream()).read();
+    } else {
+      new ValueReader(type, input, sink).collection();
+    }
+  }
+
+  private void collection() throws IOException {
+    boolean hasEarliest =
+        type == RdbType.HASH_WITH_TIMES || type == RdbType.HASH_LISTPACK_WITH_TIMES;
+    long earliestMs = hasEarliest ? input.int64() : 0;
+    switch (type) {
+      case RdbType.SET_INTSET -> container(Intset::new);
+      case RdbType.HASH_ZIPMAP -> container(Zipmap::new);
+      case RdbType.LIST_ZIPLIST, RdbType.HASH_ZIPLIST, RdbType.ZSET_ZIPLIST ->
+          container(Ziplist::new);
+      case RdbType.SET_LISTPACK,
+          RdbType.HASH_LISTPACK,
+          RdbType.HASH_LISTPACK_WITH_TIMES,
+          RdbType.ZSET_LISTPACK ->
+          container(Listpack::new);
+      default -> {
+        for (long left = input.count(); left > 0; left--) {
+          item(earliestMs);
         }
-        txn.putString(key, string, expiresAtMs);
-      };
+      }
     }
-    CollectionValue collection = new ValueReader(input, txn).collection(type);
-    return (key, expiresAtMs) -> txn.putCollection(key, collection, expiresAtMs);
   }
 
-  /// The same for a payload that holds a collection, for whoever has no key to put it at.
-  public static CollectionValue readCollection(Bytes payload, KeyspaceTxn txn) {
-    RdbReader input = Payload.open(payload);
-    return new ValueReader(input, txn).collection(input.octet());
-  }
-
-  private CollectionValue collection(int type) {
-    if (!RdbType.isInDialect(type, input.version())) {
-      throw RdbType.unsupported(type, input.version());
-    }
-    return switch (type) {
-      case RdbType.LIST -> filled(append(ListValue.create(), strings(input.count())));
-      case RdbType.LIST_ZIPLIST -> filled(append(ListValue.create(), new Ziplist(input.string())));
-      case RdbType.LIST_OF_ZIPLISTS -> quicklist(() -> new Ziplist(input.string()));
-      case RdbType.LIST_OF_LISTPACKS -> quicklist(this::node);
-      case RdbType.SET -> set(strings(input.count()));
-      case RdbType.SET_INTSET -> set(new Intset(input.string()));
-      case RdbType.SET_LISTPACK -> set(new Listpack(input.string()));
-      case RdbType.HASH -> hash(strings(2L * input.count()));
-      case RdbType.HASH_ZIPMAP -> hash(new Zipmap(input.string()));
-      case RdbType.HASH_ZIPLIST -> hash(new Ziplist(input.string()));
-      case RdbType.HASH_LISTPACK -> hash(new Listpack(input.string()));
-      case RdbType.HASH_WITH_TIMES -> new TimedHash(txn).read(input);
-      case RdbType.HASH_LISTPACK_WITH_TIMES -> new TimedHash(txn).readListpack(input);
-      case RdbType.VALKEY_HASH_WITH_TIMES -> new TimedHash(txn).readValkey(input);
+  private void item(long earliestMs) throws IOException {
+    switch (type) {
+      case RdbType.LIST -> sink.listElement(input.string());
+      case RdbType.LIST_OF_ZIPLISTS -> container(Ziplist::new);
+      case RdbType.LIST_OF_LISTPACKS -> listNode();
+      case RdbType.SET -> sink.setMember(input.string());
       case RdbType.ZSET ->
-          zset(strings(input.count()), _ -> Double.longBitsToDouble(input.int64()));
-      case RdbType.ZSET_TEXT_SCORES -> zset(strings(input.count()), _ -> input.textDouble());
-      case RdbType.ZSET_ZIPLIST -> zset(new Ziplist(input.string()), ValueReader::score);
-      case RdbType.ZSET_LISTPACK -> zset(new Listpack(input.string()), ValueReader::score);
-      case RdbType.STREAM,
-          RdbType.STREAM_COUNTED,
-          RdbType.STREAM_WITH_ACTIVITY,
-          RdbType.STREAM_WITH_PRODUCERS,
-          RdbType.STREAM_WITH_RELEASED ->
-          new StreamReader(input, type, txn).read();
-      default -> throw RdbType.unsupported(type, input.version());
-    };
-  }
-
-  private CollectionValue quicklist(Supplier<Elements> nodes) {
-    ListValue list = ListValue.create();
-    for (int left = input.count(); left > 0; left--) {
-      append(list, nodes.get());
-    }
-    return filled(list);
-  }
-
-  private Elements node() {
-    long container = input.length();
-    Payload.require(container == PLAIN_NODE || container == PACKED_NODE);
-    return container == PLAIN_NODE ? strings(1) : new Listpack(input.string());
-  }
-
-  private ListValue append(ListValue list, Elements elements) {
-    while (elements.hasNext()) {
-      list.pushLast(elements.next(), limits);
-      GrowingResult.requireRoom(list, txn);
-    }
-    return list;
-  }
-
-  private CollectionValue set(Elements members) {
-    SetValue set = SetValue.create();
-    while (members.hasNext()) {
-      Payload.require(set.add(members.next(), limits));
-      GrowingResult.requireRoom(set, txn);
-    }
-    return filled(set);
-  }
-
-  private CollectionValue hash(Elements pairs) {
-    HashValue hash = HashValue.create();
-    while (pairs.hasNext()) {
-      Bytes field = pairs.next();
-      Bytes value = pairs.next();
-      LongWords.requireElement(field.length() + value.length());
-      Payload.require(hash.put(field, value, limits));
-      GrowingResult.requireRoom(hash, txn);
-    }
-    return filled(hash);
-  }
-
-  private CollectionValue zset(Elements members, ToDoubleFunction<Elements> scores) {
-    ZSetValue zset = ZSetValue.create();
-    while (members.hasNext()) {
-      Bytes member = members.next();
-      double score = scores.applyAsDouble(members);
-      Payload.require(!Double.isNaN(score) && zset.put(member, score, limits) == PutOutcome.ADDED);
-      GrowingResult.requireRoom(zset, txn);
-    }
-    return filled(zset);
-  }
-
-  private static double score(Elements pairs) {
-    return Float64Text.parse(pairs.next());
-  }
-
-  private static CollectionValue filled(CollectionValue value) {
-    Payload.require(value.size() > 0);
-    return value;
-  }
-
-  /// The next strings of the body itself.
-  private Elements strings(long count) {
-    return new Elements() {
-      private long left = count;
-
-      @Override
-      public boolean hasNext() {
-        return left > 0;
+          sink.scoredMember(input.string(), Double.longBitsToDouble(input.int64()));
+      case RdbType.ZSET_TEXT_SCORES -> sink.scoredMember(input.string(), input.textDouble());
+      case RdbType.HASH -> sink.field(input.string(), input.string());
+      case RdbType.HASH_WITH_TIMES -> {
+        long distance = input.length();
+        field(input.string(), input.string(), distance == 0 ? 0 : earliestMs + distance - 1);
       }
+      case RdbType.VALKEY_HASH_WITH_TIMES -> field(input.string(), input.string(), input.int64());
+      default -> throw new MalformedRdbException("the unknown value type " + type);
+    }
+  }
 
-      @Override
-      public Bytes next() {
-        left--;
-        return input.string();
+  private void listNode() throws IOException {
+    long kind = input.length();
+    if (kind == PLAIN_NODE) {
+      sink.listElement(input.string());
+    } else {
+      require(kind == PACKED_NODE || input.isSkipping());
+      container(Listpack::new);
+    }
+  }
+
+  private void container(Function<Bytes, Elements> format) throws IOException {
+    Bytes packed = input.string();
+    if (input.isSkipping()) {
+      return;
+    }
+    ValueType valueType = Objects.requireNonNull(RdbType.valueType(type));
+    for (Elements elements = format.apply(packed); elements.hasNext(); ) {
+      Bytes first = elements.next();
+      switch (valueType) {
+        case LIST -> sink.listElement(first);
+        case SET -> sink.setMember(first);
+        case ZSET -> sink.scoredMember(first, Float64Text.parse(elements.next()));
+        default ->
+            field(first, elements.next(), RdbType.hasFieldTimes(type) ? elements.nextInteger() : 0);
       }
-    };
+    }
+  }
+
+  private void field(Bytes name, Bytes value, long timeMs) throws IOException {
+    long none = type == RdbType.VALKEY_HASH_WITH_TIMES ? -1 : 0;
+    if (timeMs == none) {
+      sink.field(name, value);
+    } else {
+      sink.expiringField(name, value, timeMs);
+    }
   }
 }

@@ -1,5 +1,7 @@
 package io.trivet.server.rdb;
 
+import static io.trivet.server.rdb.MalformedRdbException.require;
+
 import io.trivet.server.bytes.Int64Text;
 import io.trivet.storage.value.Bytes;
 
@@ -15,7 +17,7 @@ import io.trivet.storage.value.Bytes;
 /// ```
 ///
 /// All else is little endian.
-public final class Ziplist implements Elements {
+final class Ziplist implements Elements {
   private static final int END = 0xFF;
   private static final int WIDE_SIZE = 0xFE;
   private static final int UNKNOWN_COUNT = 0xFFFF;
@@ -29,9 +31,9 @@ public final class Ziplist implements Elements {
   private int taken;
 
   /// Over all of `ziplist`.
-  public Ziplist(Bytes ziplist) {
+  Ziplist(Bytes ziplist) {
     input = new ByteCursor(ziplist);
-    Payload.require(input.littleEndian(Integer.BYTES) == ziplist.length());
+    require(input.littleEndian(Integer.BYTES) == ziplist.length());
     promisedLast = input.littleEndian(Integer.BYTES);
     promised = input.littleEndian(Short.BYTES);
     last = input.position();
@@ -42,17 +44,17 @@ public final class Ziplist implements Elements {
     if (input.peek() != END) {
       return true;
     }
-    Payload.require(input.left() == 1 && last == promisedLast);
-    Payload.require(promised == taken || promised == UNKNOWN_COUNT);
+    require(input.left() == 1 && last == promisedLast);
+    require(promised == taken || promised == UNKNOWN_COUNT);
     return false;
   }
 
   @Override
   public Bytes next() {
-    Payload.require(hasNext());
+    require(hasNext());
     int from = input.position();
     int size = input.octet();
-    Payload.require((size == WIDE_SIZE ? input.littleEndian(Integer.BYTES) : size) == from - last);
+    require((size == WIDE_SIZE ? input.littleEndian(Integer.BYTES) : size) == from - last);
     last = from;
     taken++;
     int first = input.octet();
@@ -72,7 +74,7 @@ public final class Ziplist implements Elements {
       case 0xD0 -> input.signed(4);
       case 0xE0 -> input.signed(8);
       default -> {
-        Payload.require(first >= ZERO && first <= TWELVE);
+        require(first >= ZERO && first <= TWELVE);
         yield first - ZERO;
       }
     };

@@ -1,5 +1,7 @@
 package io.trivet.server.rdb;
 
+import static io.trivet.server.rdb.MalformedRdbException.require;
+
 import io.trivet.storage.value.Bytes;
 
 /// Reads a zipmap, the container of small hashes before Redis 2.6: fields and values in turn.
@@ -27,13 +29,13 @@ final class Zipmap implements Elements {
     if (input.peek() != END) {
       return true;
     }
-    Payload.require(input.left() == 1 && (2 * promisedPairs == taken || promisedPairs == WIDE));
+    require(input.left() == 1 && (2 * promisedPairs == taken || promisedPairs == WIDE));
     return false;
   }
 
   @Override
   public Bytes next() {
-    Payload.require(hasNext());
+    require(hasNext());
     int first = input.octet();
     long length = first == WIDE ? input.littleEndian(Integer.BYTES) : first;
     boolean isValue = taken++ % 2 == 1;

@@ -1,11 +1,10 @@
-/// Redis's serialization (RDB): of single values, in which DUMP, RESTORE and MIGRATE speak, and of
-/// snapshots as whole files ([RdbFile]).
+/// Redis's serialization format (RDB), shared by the server and the command line (ADR 0170).
 ///
-/// [Payload] is the envelope, [RdbReader] and [RdbWriter] have lengths, strings and numbers,
-/// [ValueReader] and [ValueWriter] whole values. All that is read comes from clients: it is taken
-/// apart element by element and never adopted, no count in it reserves memory, and whatever is
-/// wrong with it is a [io.trivet.server.reply.CommandError]. Nothing of this is on our disks. Knows
-/// no session and no socket. Threads: none of its own.
+/// [RdbReader] and [RdbWriter] handle lengths, strings and numbers. [ValueReader] decodes every
+/// collection layout into a [ValueSink]. All input is untrusted: no element count reserves memory,
+/// and invalid bytes cause a [MalformedRdbException].
+///
+/// It must not depend on commands, transactions or sockets. Threads: none of its own.
 @NullMarked
 package io.trivet.server.rdb;
 

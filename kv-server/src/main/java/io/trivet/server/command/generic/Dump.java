@@ -9,7 +9,7 @@ import static io.trivet.server.command.KeyFlag.RO;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
-import io.trivet.server.rdb.ValueWriter;
+import io.trivet.server.dump.ValueWriter;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.txn.KeyspaceTxn;
 

@@ -25,7 +25,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.command.Token;
 import io.trivet.server.command.generic.Migration.Departure;
-import io.trivet.server.rdb.ValueWriter;
+import io.trivet.server.dump.ValueWriter;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.ReplySize;

@@ -20,8 +20,8 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Token;
-import io.trivet.server.rdb.Restored;
-import io.trivet.server.rdb.ValueReader;
+import io.trivet.server.dump.Restored;
+import io.trivet.server.dump.ValueBuilder;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -75,7 +75,7 @@ final class Restore {
     if (replaces && !call.has(REPLACE)) {
       throw new CommandError(ErrorText.BUSY_KEY);
     }
-    Restored value = ValueReader.read(call.get(PAYLOAD), txn);
+    Restored value = ValueBuilder.read(call.get(PAYLOAD), txn);
     long ttl = call.get(TTL);
     long expiresAtMs = call.has(ABSTTL) ? ttl : txn.nowMs() + ttl; // an overflow has passed
     if (ttl != 0 && expiresAtMs <= txn.nowMs()) {

@@ -8,8 +8,8 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.ScriptScope;
-import io.trivet.server.rdb.Payload;
-import io.trivet.server.rdb.RdbFile;
+import io.trivet.server.dump.Payload;
+import io.trivet.server.rdb.RdbOpcode;
 import io.trivet.server.rdb.RdbReader;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -17,6 +17,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.script.Catalog;
 import io.trivet.server.script.Library;
 import io.trivet.storage.value.Bytes;
+import java.io.IOException;
 import java.util.Arrays;
 
 /// FUNCTION DUMP and FUNCTION RESTORE, with the payload of Redis: for each library an opcode and
@@ -51,7 +52,7 @@ final class FunctionDump {
     return Reply.bulk(
         Payload.seal(writer -> {
           for (Library library : catalog.libraries()) {
-            writer.octet(RdbFile.LIBRARY);
+            writer.octet(RdbOpcode.LIBRARY);
             writer.string(library.text());
           }
         }));
@@ -64,7 +65,7 @@ final class FunctionDump {
       throw FunctionSubcommand.surplus(call);
     }
     Policy policy = words.left() == 0 ? Policy.APPEND : policy(words);
-    Catalog restored = read(Payload.open(payload), scope);
+    Catalog restored = Payload.read(payload, (body, _) -> read(body, scope));
     Catalog present = policy == Policy.FLUSH ? Catalog.EMPTY : scope.catalog();
     for (Library library : restored.libraries()) {
       if (policy == Policy.APPEND && present.library(library.name()) != null) {
@@ -82,11 +83,11 @@ final class FunctionDump {
         .orElseThrow(() -> new CommandError(ErrorText.FUNCTION_RESTORE_POLICY));
   }
 
-  private static Catalog read(RdbReader reader, ScriptScope scope) {
+  private static Catalog read(RdbReader reader, ScriptScope scope) throws IOException {
     Catalog catalog = Catalog.EMPTY;
     while (!reader.isAtEnd()) {
       int opcode = reader.octet();
-      if (opcode != RdbFile.LIBRARY) {
+      if (opcode != RdbOpcode.LIBRARY) {
         throw new CommandError(
             opcode == EARLY_FUNCTION
                 ? ErrorText.FUNCTION_RESTORE_PRE_GA

@@ -13,7 +13,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.config.GroupOptions;
-import io.trivet.server.rdb.RdbFile;
+import io.trivet.server.dump.RdbFile;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;

@@ -1,4 +1,4 @@
-package io.trivet.server.rdb;
+package io.trivet.server.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 final class ValueReaderFuzzTest {
   private static final Path CORPUS =
       Path.of(
-          "src/test/resources/io/trivet/server/rdb/ValueReaderFuzzTestInputs/restoresOrRefuses");
+          "src/test/resources/io/trivet/server/dump/ValueReaderFuzzTestInputs/restoresOrRefuses");
   private static final Reply MALFORMED = Reply.error(ErrorText.PAYLOAD_FORMAT);
 
   private final CommandFixture fixture =

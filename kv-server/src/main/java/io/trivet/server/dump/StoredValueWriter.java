@@ -1,5 +1,7 @@
-package io.trivet.server.rdb;
+package io.trivet.server.dump;
 
+import io.trivet.server.rdb.RdbType;
+import io.trivet.server.rdb.RdbWriter;
 import io.trivet.storage.snapshot.StoredValue;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.HashValue;

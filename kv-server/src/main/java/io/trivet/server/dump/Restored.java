@@ -1,4 +1,4 @@
-package io.trivet.server.rdb;
+package io.trivet.server.dump;
 
 import io.trivet.storage.value.Bytes;
 

@@ -1,5 +1,8 @@
-package io.trivet.server.rdb;
+package io.trivet.server.dump;
 
+import io.trivet.server.rdb.RdbType;
+import io.trivet.server.rdb.RdbVersion;
+import io.trivet.server.rdb.RdbWriter;
 import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -46,7 +49,7 @@ public final class ValueWriter {
       return null;
     }
     if (collection instanceof HashValue hash && hash.firstExpiryMs() != HashValue.NEVER) {
-      return Payload.seal(Payload.FIELD_EXPIRY_VERSION, out -> TimedHash.write(hash, out));
+      return Payload.seal(RdbVersion.FIELD_EXPIRY, out -> TimedHash.write(hash, out));
     }
     if (collection != null) {
       int type =

@@ -1,5 +1,8 @@
-package io.trivet.server.rdb;
+package io.trivet.server.dump;
 
+import io.trivet.server.rdb.RdbOpcode;
+import io.trivet.server.rdb.RdbVersion;
+import io.trivet.server.rdb.RdbWriter;
 import io.trivet.server.view.Snapshots;
 import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.snapshot.SnapshotKey;
@@ -26,16 +29,6 @@ import java.util.concurrent.TimeUnit;
 /// released entries or idempotent producers (14). Older servers refuse those. The same call on the
 /// same snapshots writes the same bytes.
 public final class RdbFile {
-
-  /// Opcodes; the numbers are Redis's.
-  public static final int LIBRARY = 245;
-
-  private static final int AUX = 250;
-  private static final int SIZES = 251;
-  private static final int EXPIRES_AT = 252;
-  private static final int SELECT = 254;
-  private static final int END = 255;
-
   private final Snapshots snapshots;
   private final long nowMs;
   private final boolean withFieldTimes;
@@ -62,10 +55,10 @@ public final class RdbFile {
   /// @throws IOException also if two snapshots have different libraries of one name
   /// @return the oldest release of Redis that loads the file
   public String write(OutputStream target, Runnable onKey) throws IOException {
-    int[] version = {withFieldTimes ? Payload.FIELD_EXPIRY_VERSION : Payload.WRITTEN_VERSION};
+    int[] version = {withFieldTimes ? RdbVersion.FIELD_EXPIRY : RdbVersion.WRITTEN};
     SortedMap<Integer, Size> sizes = new TreeMap<>();
     snapshots.forEach(snapshot -> {
-      version[0] = snapshot.extendedStreams(nowMs) > 0 ? Payload.NEWEST_VERSION : version[0];
+      version[0] = snapshot.extendedStreams(nowMs) > 0 ? RdbVersion.NEWEST_OF_REDIS : version[0];
       for (int database = 0; database < snapshot.databases(); database++) {
         StoredKeys stored = snapshot.keys(database);
         if (stored.all() > 0) {
@@ -79,7 +72,7 @@ public final class RdbFile {
 
   /// Writes a file with the function libraries and no key, and flushes.
   public void writeLibraries(OutputStream target) throws IOException {
-    write(target, Payload.WRITTEN_VERSION, Map.of(), () -> {});
+    write(target, RdbVersion.WRITTEN, Map.of(), () -> {});
   }
 
   private void write(OutputStream target, int version, Map<Integer, Size> sizes, Runnable onKey)
@@ -90,13 +83,13 @@ public final class RdbFile {
     try {
       header(version, out);
       for (Bytes code : libraries.values()) {
-        out.octet(LIBRARY);
+        out.octet(RdbOpcode.LIBRARY);
         out.string(code);
       }
       for (Map.Entry<Integer, Size> each : sizes.entrySet()) {
         database(each.getKey(), each.getValue(), out, onKey);
       }
-      out.octet(END);
+      out.octet(RdbOpcode.END);
       out.int64(out.drain());
       out.drain();
     } catch (UncheckedIOException e) {
@@ -107,8 +100,8 @@ public final class RdbFile {
 
   private static String release(int version) {
     return switch (version) {
-      case Payload.NEWEST_VERSION -> "8.8";
-      case Payload.FIELD_EXPIRY_VERSION -> "7.4";
+      case RdbVersion.NEWEST_OF_REDIS -> "8.8";
+      case RdbVersion.FIELD_EXPIRY -> "7.4";
       default -> "7.0";
     };
   }
@@ -121,15 +114,15 @@ public final class RdbFile {
   }
 
   private static void aux(String name, String value, RdbWriter out) {
-    out.octet(AUX);
+    out.octet(RdbOpcode.AUX);
     out.string(Bytes.utf8(name));
     out.string(Bytes.utf8(value));
   }
 
   private void database(int database, Size size, RdbWriter out, Runnable onKey) throws IOException {
-    out.octet(SELECT);
+    out.octet(RdbOpcode.SELECT);
     out.length(database);
-    out.octet(SIZES);
+    out.octet(RdbOpcode.SIZES);
     out.length(size.keys());
     out.length(size.expiring());
     snapshots.forEach(snapshot -> {
@@ -147,7 +140,7 @@ public final class RdbFile {
 
   private void key(SnapshotKey key, RdbWriter out) throws IOException {
     if (key.expiresAtMs() != KeyspaceTxn.NEVER) {
-      out.octet(EXPIRES_AT);
+      out.octet(RdbOpcode.EXPIRES_AT);
       out.int64(key.expiresAtMs());
     }
     int type = StoredValueWriter.type(key.value(), withFieldTimes);

@@ -1,7 +1,8 @@
-package io.trivet.server.rdb;
+package io.trivet.server.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.rdb.RdbWriter;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.EncodingLimits;

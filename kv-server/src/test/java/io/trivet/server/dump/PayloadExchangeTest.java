@@ -1,9 +1,12 @@
-package io.trivet.server.rdb;
+package io.trivet.server.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.command.CommandFixture;
 import io.trivet.server.node.AllCommands;
+import io.trivet.server.rdb.Listpack;
+import io.trivet.server.rdb.ListpackWriter;
+import io.trivet.server.rdb.RdbType;
 import io.trivet.server.redis.RedisOracle;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;

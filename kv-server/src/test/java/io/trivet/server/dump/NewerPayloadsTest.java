@@ -1,4 +1,4 @@
-package io.trivet.server.rdb;
+package io.trivet.server.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

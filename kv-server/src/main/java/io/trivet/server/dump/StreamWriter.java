@@ -1,5 +1,9 @@
-package io.trivet.server.rdb;
+package io.trivet.server.dump;
 
+import io.trivet.server.rdb.ListpackWriter;
+import io.trivet.server.rdb.RdbType;
+import io.trivet.server.rdb.RdbWriter;
+import io.trivet.server.rdb.StreamReader;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ConsumerGroup;
 import io.trivet.storage.value.Idempotency;
@@ -38,13 +42,6 @@ import java.util.Objects;
 /// producer  name | records | (idempotent ID | entry id)*
 /// ```
 final class StreamWriter {
-  /// Flags of an entry.
-  static final int DELETED = 1;
-
-  static final int SAME_FIELDS = 2;
-
-  static final int ID_BYTES = 2 * Long.BYTES;
-
   private StreamWriter() {}
 
   /// The oldest layout that holds all of a stream.
@@ -97,7 +94,7 @@ final class StreamWriter {
     for (StreamEntry entry : entries) {
       boolean isAlike = everySecond(entry, 0).equals(fields);
       List<Bytes> words = isAlike ? everySecond(entry, 1) : entry.words();
-      node.add(isAlike ? SAME_FIELDS : 0);
+      node.add(isAlike ? StreamReader.SAME_FIELDS : 0);
       node.add(entry.id().ms() - base.ms());
       node.add(entry.id().sequence() - base.sequence());
       if (!isAlike) {
@@ -106,7 +103,7 @@ final class StreamWriter {
       words.forEach(node::add);
       node.add(words.size() + (isAlike ? 3L : 4L));
     }
-    out.length(ID_BYTES);
+    out.length(StreamReader.ID_BYTES);
     raw(base, out);
     out.string(node.toBytes());
   }
@@ -153,6 +150,8 @@ final class StreamWriter {
 
   private static void raw(StreamId id, RdbWriter out) {
     out.raw(
-        ByteBuffer.allocate(ID_BYTES).putLong(id.ms()).putLong(id.sequence()).array(), 0, ID_BYTES);
+        ByteBuffer.allocate(StreamReader.ID_BYTES).putLong(id.ms()).putLong(id.sequence()).array(),
+        0,
+        StreamReader.ID_BYTES);
   }
 }
