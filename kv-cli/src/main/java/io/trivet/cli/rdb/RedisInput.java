@@ -11,6 +11,9 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,8 @@ public final class RedisInput implements RdbInput, Closeable {
 
   private static final int BUFFER_BYTES = 256 << 10;
   private static final int NOT_KEEPING = -1;
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   /// Bytes that can be read more than once.
   @FunctionalInterface
@@ -115,6 +120,20 @@ public final class RedisInput implements RdbInput, Closeable {
   }
 
   @Override
+  public long bigEndian(int width) throws IOException {
+    if (tail - head >= Long.BYTES) {
+      long word = (long) LONGS.get(buf, head);
+      head += width;
+      return word >>> (Long.SIZE - width * Byte.SIZE);
+    }
+    long number = 0;
+    for (int i = 0; i < width; i++) {
+      number = (number << Byte.SIZE) | octet();
+    }
+    return number;
+  }
+
+  @Override
   public Bytes take(long length) throws IOException {
     requireRoom(length);
     byte[] target = new byte[(int) length];
@@ -133,14 +152,12 @@ public final class RedisInput implements RdbInput, Closeable {
   @Override
   public void skip(long length) throws IOException {
     require(length >= 0, "a negative length");
-    for (long left = length; left > 0; ) {
-      if (head == tail) {
-        fill();
-      }
-      int count = (int) Math.min(left, tail - head);
-      head += count;
-      left -= count;
+    long left = length;
+    while (left > tail - head) {
+      left -= tail - head;
+      fill();
     }
+    head += (int) left;
   }
 
   @Override

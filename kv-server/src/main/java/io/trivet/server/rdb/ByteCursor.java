@@ -54,8 +54,8 @@ public final class ByteCursor implements RdbInput {
     return Long.reverseBytes(bigEndian(width)) >> (Long.SIZE - width * Byte.SIZE);
   }
 
-  /// Takes an unsigned number of up to 8 bytes, the highest first.
-  long bigEndian(int width) {
+  @Override
+  public long bigEndian(int width) {
     long number = 0;
     for (int i = 0; i < width; i++) {
       number = (number << Byte.SIZE) | octet();

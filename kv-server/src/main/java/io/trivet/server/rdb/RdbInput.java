@@ -8,6 +8,9 @@ public interface RdbInput {
   /// Reads one unsigned byte.
   int octet() throws IOException;
 
+  /// Reads an unsigned number of 1 to 8 bytes, the highest first.
+  long bigEndian(int width) throws IOException;
+
   /// Reads a copy of the next bytes. The length is untrusted, and is checked before allocation.
   Bytes take(long length) throws IOException;
 

@@ -145,11 +145,7 @@ public final class RdbReader {
 
   /// An unsigned number of up to 8 bytes.
   long bigEndian(int width) throws IOException {
-    long number = 0;
-    for (int i = 0; i < width; i++) {
-      number = (number << Byte.SIZE) | input.octet();
-    }
-    return number;
+    return input.bigEndian(width);
   }
 
   /// A double as older versions wrote it: a length and digits. NaN if invalid or skipped.
