@@ -71,6 +71,7 @@ final class LayeringTest {
               "storage.repository"),
           layer(
               "Consensus",
+              "raft.field",
               "raft",
               "raft.group",
               "raft.map",
