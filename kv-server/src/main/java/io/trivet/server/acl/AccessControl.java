@@ -36,6 +36,7 @@ public final class AccessControl {
   private final Config config;
   private final CommandCatalog catalog;
   private final @Nullable String peerSecret;
+  private final JoinSecrets joinSecrets = new JoinSecrets();
   private final DenialLog denials;
   private final LoginBackOff backOff;
   private final Account trusted;
@@ -157,7 +158,11 @@ public final class AccessControl {
   /// The account that a password opens, or null. An unknown name costs a hash like any.
   public @Nullable Account logIn(String name, Bytes password) {
     Account account = accounts.get(name);
-    return (account == null ? NOBODY : account.user()).accepts(password) ? account : null;
+    if (!(account == null ? NOBODY : account.user()).accepts(password)) {
+      return null;
+    }
+    joinSecrets.loggedIn(password);
+    return account;
   }
 
   /// The user of a name, or null.
@@ -178,9 +183,12 @@ public final class AccessControl {
 
   /// What lets a new node join: the secret of `peer-secret-file`, or else passwords (ADR 0150).
   public PeerSecrets peerSecrets() {
-    return peerSecret == null
-        ? PeerPasswords.of(all())
-        : new PeerSecrets(List.of(peerSecret), true);
+    return peerSecret == null ? joinSecrets.current() : new PeerSecrets(List.of(peerSecret), true);
+  }
+
+  /// The cluster has no node of a release that joins only by password hash (ADR 0172).
+  public void peersDeriveSecrets() {
+    joinSecrets.peersDerive();
   }
 
   /// What a file has to say. Not what follows from requirepass: that would override it for good.
@@ -263,6 +271,7 @@ public final class AccessControl {
         Objects.requireNonNull(accounts.remove(name)).delete();
       }
     }
+    joinSecrets.update(all, requirepass());
     listeners.forEach(Runnable::run);
   }
 

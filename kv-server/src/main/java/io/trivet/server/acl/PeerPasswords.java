@@ -24,12 +24,18 @@ public final class PeerPasswords {
     if (!all.isEmpty()) {
       secrets.add(String.join("", all.stream().distinct().toList()));
     }
-    enabled.stream()
-        .filter(PeerPasswords::isAdministrator)
-        .forEach(user -> secrets.addAll(user.hashes()));
+    secrets.addAll(ofAdministrators(users));
     User anonymous = users.find(User.DEFAULT);
     boolean isOpen = anonymous != null && anonymous.isOpen() && isAdministrator(anonymous);
     return new PeerSecrets(secrets, !isOpen && !secrets.isEmpty());
+  }
+
+  /// The password hashes of the enabled administrators.
+  static List<String> ofAdministrators(Users users) {
+    return users.all().stream()
+        .filter(user -> user.isOn() && isAdministrator(user))
+        .flatMap(user -> user.hashes().stream())
+        .toList();
   }
 
   private static boolean isAdministrator(User user) {

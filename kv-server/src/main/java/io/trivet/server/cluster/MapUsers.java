@@ -101,6 +101,9 @@ public final class MapUsers implements UserKeeper {
     if (before != null && before.version() >= map.version()) {
       return;
     }
+    if (map.peerVersion() >= PeerVersions.WITH_LARGE_REQUESTS) {
+      access.peersDeriveSecrets();
+    }
     String text = map.settings().get(SETTING);
     if (text != null && !text.equals(access.defined().encode())) {
       Users users = decode(text);

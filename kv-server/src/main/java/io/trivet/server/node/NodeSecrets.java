@@ -12,33 +12,17 @@ import java.util.function.Supplier;
 /// tls-cluster too, it still proves passwords to nodes that have only tls-cluster so far.
 ///
 /// Threads: any; a handshake never waits for a change of the users.
-final class NodeSecrets implements Supplier<PeerSecrets> {
-  private final AccessControl access;
-  private volatile PeerSecrets secrets = PeerSecrets.NONE;
-
-  private NodeSecrets(AccessControl access) {
-    this.access = access;
-  }
+final class NodeSecrets {
+  private NodeSecrets() {}
 
   /// Follows the users for as long as the node runs.
   static Supplier<PeerSecrets> of(Config config, AccessControl access) {
-    NodeSecrets made = new NodeSecrets(access);
-    boolean mayDemand =
-        !config.get(TlsOptions.TLS_REPLICATION)
-            || !config.get(SecurityOptions.PEER_SECRET_FILE).isEmpty();
-    if (mayDemand || config.get(TlsOptions.TLS_CLUSTER)) {
-      access.listen(made::update);
-      made.update();
+    if (!config.get(TlsOptions.TLS_REPLICATION)
+        || !config.get(SecurityOptions.PEER_SECRET_FILE).isEmpty()) {
+      return access::peerSecrets;
     }
-    return mayDemand ? made : () -> new PeerSecrets(made.get().values(), false);
-  }
-
-  private synchronized void update() {
-    secrets = access.peerSecrets();
-  }
-
-  @Override
-  public PeerSecrets get() {
-    return secrets;
+    return config.get(TlsOptions.TLS_CLUSTER)
+        ? () -> new PeerSecrets(access.peerSecrets().values(), false)
+        : () -> PeerSecrets.NONE;
   }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -50,11 +51,55 @@ final class PeerPasswordsTest {
         .isEqualTo(isAccepted);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "a, true, false",
+    "a, false, true",
+    "stale, true, true",
+    "'', true, true",
+    "c, true, true"
+  })
+  void hashesAreRefusedOnlyWithAValidRequirepassAfterTheUpgrade(
+      String requirepass, boolean isFinalized, boolean acceptsHashes) throws BadRuleException {
+    Users users = users("default on >a +@all; admin on >b +@all; app on >c +get");
+    JoinSecrets node = new JoinSecrets();
+    node.update(users, requirepass);
+    if (isFinalized) {
+      node.peersDerive();
+    }
+    assertThat(!Collections.disjoint(node.current().values(), PeerPasswords.of(users).values()))
+        .isEqualTo(acceptsHashes);
+    assertThat(admits(node, "a")).isTrue();
+  }
+
+  @Test
+  void aLoginAddsAnAdministratorsPasswordUntilThatIsRemoved() throws BadRuleException {
+    JoinSecrets node = new JoinSecrets();
+    node.peersDerive();
+    node.update(users("default on >a >b +@all; app on >c +get"), "a");
+    node.loggedIn(RuleText.bytes("b"));
+    node.loggedIn(RuleText.bytes("c"));
+    assertThat(admits(node, "b")).isTrue();
+    assertThat(admits(node, "c")).isFalse();
+    node.update(users("default on >a +@all"), "a");
+    assertThat(admits(node, "b")).isFalse();
+  }
+
+  private static boolean admits(JoinSecrets node, String requirepass) throws BadRuleException {
+    JoinSecrets added = new JoinSecrets();
+    added.update(users("default on +@all >" + requirepass), requirepass);
+    return !Collections.disjoint(node.current().values(), added.current().values());
+  }
+
   private static PeerSecrets secrets(String lines) throws BadRuleException {
+    return PeerPasswords.of(users(lines));
+  }
+
+  private static Users users(String lines) throws BadRuleException {
     List<User> users = new ArrayList<>();
     for (String line : lines.split("; ")) {
       users.add(Users.defined(List.of(line.split(" ")), GRAMMAR));
     }
-    return PeerPasswords.of(Users.of(users));
+    return Users.of(users);
   }
 }

@@ -80,6 +80,30 @@ final class PeerAuthenticationTest {
   }
 
   @Test
+  void theHashesInABackupAdmitNoNodeButEachPasswordOfARotationDoes() throws Exception {
+    for (int node : NODES) {
+      cluster.mapFile(node).write(map.nextWith(ClusterMap.PEER_VERSION, "4"));
+      cluster.start(node, "requirepass first");
+    }
+    RunningServer.await(() -> ask(1, "first", "ACL", "SETUSER", "default", ">second").equals("OK"));
+    awaitWrite(3, "first");
+    String hashed = ask(1, "first", "ACL", "LIST").replaceAll("^.|.$", "");
+    String seed = "cluster-seeds " + nodes.getFirst().peer();
+    loseDisk(3);
+    cluster.start(3, hashed, seed);
+    RunningServer.await(() -> hasCounted(1, "first", "password"));
+    assertThat(cluster.directory(3).resolve("map")).doesNotExist();
+    cluster.start(3, "requirepass first", seed);
+    awaitWrite(3, "first");
+
+    awaitWrite(1, "second");
+    awaitWrite(2, "second");
+    loseDisk(3);
+    cluster.start(3, "requirepass second", seed);
+    awaitWrite(3, "second");
+  }
+
+  @Test
   void aPasswordThatOnlyTheMapHasClosesThePeerPortToANewNode() throws Exception {
     for (int node : NODES) {
       cluster.mapFile(node).write(map);
