@@ -76,7 +76,7 @@ public final class ConfiguredUsers {
     if (edit != null || map.peerVersion() < PeerVersions.WITH_LARGE_REQUESTS) {
       return edit;
     }
-    ClusterMap next = UserOrigins.update(map, access.defined(), own.users());
+    ClusterMap next = UserOrigins.update(map, self, access.defined(), own.users());
     return next == null ? null : new Proposal(next, () -> {});
   }
 
@@ -105,7 +105,7 @@ public final class ConfiguredUsers {
         && !Configured.areSameUsers(previous, version)
         && history.isEdit(self, version, isDiskEmpty)) {
       Users users = edited(own.users(), previous);
-      for (User user : UserOrigins.createdByCommands(map, access.defined())) {
+      for (User user : UserOrigins.notFrom(map, self, access.defined())) {
         users = users.find(user.name()) == null ? users.with(user) : users;
       }
       List<String> newer = MapUsers.unreadableRules(users, access.defined(), map);
@@ -116,11 +116,25 @@ public final class ConfiguredUsers {
       if (reason == null) {
         return replacement(map, history.with(self, version, true), users);
       }
+    } else if (!own.areUsersInForce() && !isDiskEmpty) {
+      Users users = access.defined().without(droppedByLastNode(map, own));
+      if (users.all().size() < access.defined().all().size()
+          && obstacle(own, users, previous) == null) {
+        return replacement(map, history.with(self, version, false), users);
+      }
     }
     String told = reason;
     return new Proposal(
         map.nextWith(USERS, history.with(self, version, own.areUsersInForce()).text()),
         () -> warnOfDifference(told));
+  }
+
+  /// The users that an edit removes only now, because the node that applied it never had them.
+  private List<String> droppedByLastNode(ClusterMap map, Configured own) {
+    return UserOrigins.onlyFrom(map, self, access.defined()).stream()
+        .map(User::name)
+        .filter(name -> !name.equals(User.DEFAULT) && own.users().find(name) == null)
+        .toList();
   }
 
   /// The configured users. A `default` that only ACL SETUSER has defined stays: without it a stale
@@ -138,7 +152,7 @@ public final class ConfiguredUsers {
         next(map, USERS, history, users),
         () ->
             LOG.warn(
-                "the users in this node's configuration were edited and have replaced the cluster's"
+                "the users in this node's configuration were edited and have changed the cluster's"
                     + " users count={} removed={}",
                 users.all().size(),
                 removed));

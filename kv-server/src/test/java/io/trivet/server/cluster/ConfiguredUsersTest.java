@@ -2,8 +2,10 @@ package io.trivet.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapNode;
 import io.trivet.server.acl.AccessControl;
 import io.trivet.server.acl.User;
 import io.trivet.server.acl.Users;
@@ -243,7 +245,7 @@ final class ConfiguredUsersTest {
   }
 
   @Test
-  void fromPeerVersion4AnEditRemovesOnlyUsersThatAConfigurationHasDefined() throws IOException {
+  void fromPeerVersion4AnEditRemovesOnlyUsersThatThisNodeHadDefined() throws IOException {
     create("a", "b");
     ask("n2", "ACL SETUSER early");
     map = map.nextWith(ClusterMap.PEER_VERSION, "4");
@@ -253,11 +255,25 @@ final class ConfiguredUsersTest {
     assertThat(users()).isEqualTo("a c early late");
 
     restart("n2", "a", "late"); // it has never had c
-    assertThat(users()).isEqualTo("a early late");
+    assertThat(users()).isEqualTo("a c early late");
 
     ask("n1", "ACL SETUSER c2");
     restart("n1", "d");
+    assertThat(users()).isEqualTo("c2 d early late");
+    restart("n2", "d"); // the same edit, on the only node that had the user
     assertThat(users()).isEqualTo("c2 d early");
+  }
+
+  @Test
+  void aLostDiskOrConfigurationRemovesNoUserOfThatNode() throws IOException {
+    create("a");
+    map = map.nextWith(ClusterMap.PEER_VERSION, "4");
+    restart("n1", "a", "b");
+    restart("n2", "a", "c");
+    start("n1", true, withFile("n1", "a"));
+    start("n2", false);
+    settle();
+    assertThat(users()).isEqualTo("a b c");
   }
 
   @Test
@@ -369,7 +385,9 @@ final class ConfiguredUsersTest {
   }
 
   private static ClusterMap map(Map<String, String> settings) {
-    return new ClusterMap(
-        Maps.CLUSTER, 1, List.of(), List.of(), List.of(), new TreeMap<>(settings));
+    NodeAddress unused = new NodeAddress("127.0.0.1", 1);
+    List<MapNode> both =
+        Stream.of("n1", "n2").map(id -> new MapNode(new NodeId(id), "", unused, unused)).toList();
+    return new ClusterMap(Maps.CLUSTER, 1, List.of(), both, List.of(), new TreeMap<>(settings));
   }
 }
