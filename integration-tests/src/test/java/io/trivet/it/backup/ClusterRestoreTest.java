@@ -214,7 +214,26 @@ final class ClusterRestoreTest {
   }
 
   @Test
-  void theErrorNamesTheTimelinesThatAnEmptyClusterHasSuperseded() throws IOException {
+  void nodesWithClusterNodesWaitForTheRestore() throws IOException {
+    String list =
+        "cluster-nodes %1$s:%2$d %1$s:%3$d %1$s:%4$d"
+            .formatted(TestCluster.HOST, nodes.port(4), nodes.port(5), nodes.port(6));
+    start(4, list);
+    start(5, list, "backup-key-file " + Files.writeString(folder.resolve("wrong"), "w".repeat(32)));
+    start(6, list);
+    long endMs = System.currentTimeMillis() + 2_500;
+    Patience.until(
+        () -> "two attempts to form a cluster", () -> System.currentTimeMillis() > endMs);
+    for (int node : nodes.started()) {
+      assertThat(call(nodes.port(node), "CLUSTER", "SELF")).doesNotContain("may-bootstrap");
+    }
+    start(5, list);
+    restore().success();
+    assertData("latest");
+  }
+
+  @Test
+  void theArchiveOfAnEmptyClusterIsSkipped() throws IOException {
     try (TestCluster<?> empty = TestCluster.inProcess(folder.resolve("empty"))) {
       for (int node = 1; node <= 3; node++) {
         empty.start(node, directives(place));
@@ -226,10 +245,8 @@ final class ClusterRestoreTest {
       start(node);
     }
 
-    String error = restore().failure();
-    assertThat(error).contains("add --history");
-    String options = error.replaceAll("(?s).*add (--history .*) instead.*", "$1");
-    restore((Object[]) options.split(" ")).success();
+    restore("--backup", backupId, "--to-latest", "--dry-run").success();
+    restore().success();
     assertData("latest");
   }
 

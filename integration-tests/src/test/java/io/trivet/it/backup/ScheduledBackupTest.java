@@ -107,7 +107,7 @@ final class ScheduledBackupTest {
     startAll();
     awaitReply(nodes.port(1), "one", "GET", "b");
     assertThat(call(nodes.port(1), "GET", "c")).startsWith("SHARDDOWN");
-    assertThat(call(nodes.port(1), "GET", "c")).contains("node n2", "kv restore");
+    assertThat(call(nodes.port(1), "GET", "c")).contains("node n2", "kv cluster status");
     assertThat(status().output()).contains("shard 2: waits for its restored data from n2");
 
     restore(2, "--to-latest");

@@ -99,15 +99,23 @@ public final class MomentOptions {
   }
 
   /// Like [#choose(String)], but replays all archived WAL, if there is any, unless an option names
-  /// a backup or a recovery point.
+  /// a backup or a recovery point. It skips the WAL of a cluster that has replaced the backup's.
   public RestorePlan chooseLatestByDefault(String place) throws IOException {
-    if (backup != null || !(moment() instanceof Moment.OfBackup)) {
+    boolean isDefault = backup == null && moment() instanceof Moment.OfBackup;
+    if (!isDefault && !(moment() instanceof Moment.Latest)) {
       return choose(place);
     }
     Repository repository = new Repository(key.open(place));
     RestorePlan newest = plan(repository, new Moment.OfBackup());
     try {
-      return repository.archive().histories().isEmpty()
+      Set<String> own =
+          histories.isEmpty()
+              ? OwnTimelines.ifReplaced(repository.archive(), newest.backup())
+              : null;
+      if (own != null) {
+        return own.isEmpty() ? newest : plan(repository, new Moment.Latest(), own);
+      }
+      return isDefault && repository.archive().histories().isEmpty()
           ? newest
           : plan(repository, new Moment.Latest());
     } catch (IOException e) {
@@ -116,7 +124,7 @@ public final class MomentOptions {
     }
   }
 
-  /// The newest timelines may be those of an empty cluster that has formed after the loss.
+  /// The newest timelines may follow a gap, so that no backup leads to them.
   private String alternative(Repository repository, BackupManifest newest) {
     String withoutWal =
         "To restore the newest backup without the archived WAL, add --backup " + newest.id();
@@ -132,11 +140,16 @@ public final class MomentOptions {
   }
 
   private RestorePlan plan(Repository repository, Moment moment) throws IOException {
+    return plan(repository, moment, histories);
+  }
+
+  private RestorePlan plan(Repository repository, Moment moment, Set<String> timelines)
+      throws IOException {
     return RestorePlan.choose(
         repository,
         moment,
         backup,
-        histories,
+        timelines,
         keepsPartial ? RestorePlan.Partial.KEEP : RestorePlan.Partial.OMIT);
   }
 

@@ -252,8 +252,8 @@ public record ClusterSurvey(
     NodeId awaited = RestoredShards.awaitedNode(map, number);
     return awaited == null || view.leader() != null
         ? view.wayOut(answeringNode().toString())
-        : "shard %d: waits for its restored data from %s. If that node was left out of the restore, stop it, empty its dir and run kv restore there"
-            .formatted(number, awaited);
+        : "shard %d: waits for its restored data from %s. If that node lacks the data, %s"
+            .formatted(number, awaited, RestoredShards.remedy(map, awaited));
   }
 
   private NodeAddress answeringNode() {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// @param plan null if an earlier attempt has uploaded everything, and some nodes have its map
 record RestoreRun(Founding founding, @Nullable RestorePlan plan) {
   private static final String START_OVER =
-      "To restore, stop all nodes, empty each dir and start them without cluster-nodes";
+      "To restore, stop all nodes, empty each dir and start them again; with cluster-nodes, set backup-to to this repository";
 
   /// Checks the nodes and chooses the recovery point. Changes nothing.
   static RestoreRun prepare(List<ClientPort> ports, String place, MomentOptions moment)

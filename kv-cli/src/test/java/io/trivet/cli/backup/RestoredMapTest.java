@@ -10,6 +10,9 @@ import io.trivet.raft.map.FirstMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MapText;
+import io.trivet.raft.map.RestoreId;
+import io.trivet.raft.map.RestorePoint;
+import io.trivet.raft.map.RestoredShards;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.log.EpochTable;
@@ -177,6 +180,16 @@ final class RestoredMapTest {
         new Copy(2, "8192-9999"),
         new Copy(3, "10000-11999"),
         new Copy(4, "12000-16383"));
+  }
+
+  @Test
+  void theRemedyForMissingDataNamesTheCommandOfTheLastRestore() throws IOException {
+    NodeId node = new NodeId("n1");
+    ClusterMap map =
+        RestoreId.add(SlotCoverage.decode(OLD).nextWith(ClusterMap.PEER_VERSION, "4"), "1");
+    assertThat(RestoredShards.remedy(map, node)).endsWith("kv cluster restore");
+    assertThat(RestoredShards.remedy(RestorePoint.add(map, List.of(1L, 2L)), node))
+        .endsWith("kv restore --node n1");
   }
 
   private static ClusterMap restored(String archived, ShardCopy... shards) throws IOException {

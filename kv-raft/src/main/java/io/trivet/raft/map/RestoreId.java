@@ -20,6 +20,12 @@ public final class RestoreId {
         .build();
   }
 
+  /// Whether the map has that record, and no `kv restore` has set another [RestorePoint] since.
+  static boolean isCurrent(ClusterMap map) {
+    return !of(map).isEmpty()
+        && RestorePoint.of(map).equals(RestorePoint.of(RestorePoint.addDigestOf(map, of(map))));
+  }
+
   /// Empty if the map has no such record.
   public static String of(ClusterMap map) {
     return map.settings().getOrDefault(SETTING, "");

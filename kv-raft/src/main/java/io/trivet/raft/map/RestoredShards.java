@@ -33,6 +33,13 @@ public final class RestoredShards {
             .contains(Integer.toString(shard.number()));
   }
 
+  /// What an operator does if a node lacks the restored data that it must supply.
+  public static String remedy(ClusterMap map, NodeId node) {
+    return RestoreId.isCurrent(map)
+        ? "stop all nodes, start them with empty dirs and repeat kv cluster restore"
+        : "stop it, empty its dir and run kv restore --node " + node;
+  }
+
   /// The node that must supply a shard's restored data; null if the shard awaits none, or if the
   /// map has format 1, which never shows that a shard has started.
   public static @Nullable NodeId awaitedNode(ClusterMap map, int number) {

@@ -87,7 +87,8 @@ public final class ClusterOptions {
           .means(
               "All nodes of the cluster, including this one, each as HOST:PORT with its port (its"
                   + " tls-port if port is 0). They create a cluster once all of them answer and"
-                  + " are empty. If one is in a cluster, this node joins it and takes its share of"
+                  + " are empty, and backup-to, if set, is readable and has no backups."
+                  + " If one is in a cluster, this node joins it and takes its share of"
                   + " the copies; so does a removed node that is restarted. It logs in with"
                   + " requirepass. Taking a node off the list does not remove it.");
   private static final Option<String> CLUSTER_ANNOUNCE_IP =

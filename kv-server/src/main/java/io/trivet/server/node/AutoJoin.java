@@ -36,6 +36,7 @@ final class AutoJoin implements AutoCloseable {
   private final NodeMap maps;
   private final Health health;
   private final Clock clock;
+  private final BootstrapGuard guard;
   private final ScheduledExecutorService steps =
       Executors.newSingleThreadScheduledExecutor(Server.THREADS.daemons("auto-join"));
 
@@ -49,6 +50,7 @@ final class AutoJoin implements AutoCloseable {
     this.maps = maps;
     this.health = health;
     this.clock = clock;
+    this.guard = new BootstrapGuard(config, clock);
     this.lastDrainNs = clock.monotonicNs();
   }
 
@@ -65,10 +67,10 @@ final class AutoJoin implements AutoCloseable {
     var _ = steps.scheduleWithFixedDelay(RootTask.of(() -> step(client)), 0, 1, TimeUnit.SECONDS);
   }
 
-  /// Whether this node has `cluster-nodes`, and neither its files nor another node showed a
-  /// cluster.
+  /// Whether this node has `cluster-nodes`, and neither its files, its backup repository nor
+  /// another node showed a cluster.
   boolean mayBootstrap() {
-    return mayBootstrap && table.facts().map() == null;
+    return mayBootstrap && guard.hasPassed() && table.facts().map() == null;
   }
 
   /// Why the last step failed; empty if it did not.
@@ -101,6 +103,7 @@ final class AutoJoin implements AutoCloseable {
     JoinClient.Nodes nodes = nodes();
     ClusterMap found = client.find(nodes);
     if (found == null) {
+      guard.check();
       client.create(nodes);
       return;
     }

@@ -33,9 +33,8 @@ final class RestoreStart {
       }
       if (GroupNode.awaitsData(directory) && shard.preferred().equals(self)) {
         LOG.error(
-            "this node has no data of a restored shard. If it was left out of the restore, the shard"
-                + " refuses requests: stop this node, empty its dir and run kv restore --node {} shard={}",
-            self,
+            "this node has no data of a restored shard. If the shard refuses requests because of this node, {} shard={}",
+            RestoredShards.remedy(map, self),
             shard.number());
       }
     }

@@ -211,8 +211,8 @@ public enum ErrorText {
       "SHARDDOWN No primary serves shard %s at the moment: nothing of this command was executed"
           + " there"),
   SHARD_NOT_RESTORED(
-      "SHARDDOWN Shard %s waits for its restored data from node %s. Start that node; if it was"
-          + " left out of the restore, empty its dir and run kv restore there first"),
+      "SHARDDOWN Shard %s waits for its restored data from node %s. Start that node; if it is"
+          + " running, see kv cluster status"),
   LOST_WITH_TWO_PRIMARIES(
       "SHARDDOWN Two primaries in a row failed while this command was in flight: it had no effect,"
           + " and is not sent again because it may be the cause"),

@@ -76,6 +76,11 @@ public final class LogArchive {
     return bytes == null ? null : ArchivedMap.decode(timeMs, store.place() + "/" + key, bytes);
   }
 
+  /// The last map of a timeline; null if it has none.
+  public @Nullable ArchivedMap lastMap(History history) throws IOException {
+    return map(history, 0, Long.MAX_VALUE);
+  }
+
   /// Deletes the maps of a history from before a time.
   void deleteMapsBefore(History history, long timeMs) throws IOException {
     List<Long> old = mapTimes(history).stream().filter(each -> each < timeMs).toList();
