@@ -3,7 +3,11 @@
 # Number of pods. A new cluster gets one shard for each. Change it with helm upgrade.
 replicas: 3
 
-# With false, empty pods wait for a command such as kv cluster restore.
+# Refuse kubectl scale, which would skip the drain. Needs Kubernetes 1.30 and the cluster-wide right
+# to manage ValidatingAdmissionPolicies and their bindings.
+scaleGuard: false
+
+# With false, empty pods always wait for a command, such as a restore from another repository.
 autoJoin: true
 
 image:

@@ -13,6 +13,7 @@ metadata:
     {{- include "trivet.labels" . | nindent 4 }}
   annotations:
     trivet/fixed-values: {{ quote $fixed }}
+    trivet/replicas: "{{ .Values.replicas }}"
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ include "trivet.name" . }}-nodes

@@ -63,6 +63,74 @@ final class HelmChartIT {
     });
   }
 
+  @Test
+  void guardedReleaseRefusesScalingAndIsRestoredAfterLosingAllVolumes() throws Exception {
+    run(release -> {
+      createBackupClaim(release);
+      release.helm(
+          "install",
+          "scaleGuard=true,backup.existingClaim=backups,backup.keySecret=key,backup.archiveLog=true,config="
+              + SLOW_TIMERS);
+      release.awaitReady(3, List.of());
+      assertThat(logged("chmod 600")).isEmpty();
+      restoreAfterTotalLoss(release);
+      scaleOnlyWithHelm(release);
+      release.api().run("helm uninstall trivet");
+      assertThat(release.api().run("kubectl get sts,validatingadmissionpolicies"))
+          .doesNotContain("trivet");
+    });
+  }
+
+  private void restoreAfterTotalLoss(HelmRelease release) throws IOException {
+    assertThat(exec(release, "redis-cli set key restored")).contains("OK");
+    exec(
+        release,
+        "kv backup /backups --from 127.0.0.1:6379 --backup-key-file /secrets/backup/backup-key");
+    release.api().run("kubectl delete pvc data-trivet-0 data-trivet-1 data-trivet-2 --wait=false");
+    List<String> old = crashAll(release);
+    release.kubelet().keepPending();
+    String command = "kv cluster restore [^;]*";
+    release.await(() -> !logged(command).isEmpty());
+    exec(release, logged(command) + " --yes");
+    release.awaitReady(3, old);
+    assertThat(exec(release, "redis-cli get key")).contains("restored");
+  }
+
+  private static void scaleOnlyWithHelm(HelmRelease release) {
+    for (String change :
+        List.of(
+            "scale --replicas=2", "scale --replicas=4", "patch -p {\"spec\":{\"replicas\":2}}")) {
+      assertThatThrownBy(() -> release.api().run("kubectl " + change + " sts/trivet"))
+          .hasMessageContaining("Run helm upgrade");
+    }
+    release.kubelet().keepPending("trivet-3");
+    release.upgrade("replicas=4");
+    release.api().run("helm rollback trivet");
+    release.api().run("kubectl scale --replicas=0 sts/trivet");
+    release.await(() -> scalesBack(release));
+  }
+
+  /// The API server takes a moment to load a changed policy.
+  private static boolean scalesBack(HelmRelease release) {
+    try {
+      return release.api().run("kubectl scale --replicas=3 sts/trivet").contains("scaled");
+    } catch (IllegalStateException refused) {
+      return false;
+    }
+  }
+
+  private static String exec(HelmRelease release, String line) {
+    Command.Result result = release.kubelet().pod("trivet-0").exec(line);
+    assertThat(result.exitCode()).as(result.output()).isZero();
+    return result.output();
+  }
+
+  /// The first match in any pod's log; empty if there is none.
+  private String logged(String pattern) {
+    List<String> grep = List.of("grep", "-rhos", "--include=log", pattern, directory.toString());
+    return Command.attempt(grep).output().lines().findFirst().orElse("");
+  }
+
   private static void checkValues(HelmRelease release) {
     for (String values : List.of("replicas=2", "replica=5", "backup.s3=bucket")) {
       assertThatThrownBy(() -> release.helm("install", values)).hasMessageContaining("schema");
@@ -71,12 +139,11 @@ final class HelmChartIT {
         "serviceMonitor.enabled=true,auth.existingSecret=own,autoJoin=false,spread.zoneLabel=zone,backup.s3=s3://b/p";
     assertThat(release.helm("template", values))
         .contains("kind: ServiceMonitor", "secretName: \"own\"", "--zone=", "s3://b/p")
-        .doesNotContain("kind: Secret", "cluster-nodes");
+        .doesNotContain("kind: Secret", "cluster-nodes", "AdmissionPolicy");
   }
 
   private boolean waitsForAName() {
-    String reason = "reason=trivet-2[^;]*no such host$";
-    return Command.succeeds("grep", "-rq", "--include=log", reason, directory.toString());
+    return !logged("reason=trivet-2[^;]*no such host$").isEmpty();
   }
 
   private static void disruptTwoPods(HelmRelease release) throws IOException {
@@ -129,15 +196,22 @@ final class HelmChartIT {
         loseVolume(release, client);
         resize(release, client, 4); // with the volume of the removed node
       }
-      String verify = "kv backup verify /backups --backup-key-file /secrets/backup/backup-key";
-      Command.Result result = release.kubelet().pod("trivet-0").exec(verify);
-      assertThat(result.exitCode()).as(result.output()).isZero();
+      exec(release, "kv backup verify /backups --backup-key-file /secrets/backup/backup-key");
     });
   }
 
   private static void installWithTlsAndBackups(HelmRelease release, Certificates ca)
       throws IOException {
     issue(release, ca, "first");
+    createBackupClaim(release);
+    release.helm(
+        "install",
+        "tls.existingSecret=tls,backup.existingClaim=backups,backup.keySecret=key,config="
+            + SLOW_TIMERS);
+    release.awaitReady(3, List.of());
+  }
+
+  private static void createBackupClaim(HelmRelease release) throws IOException {
     release.putSecret("key", Map.of("backup-key", UUID.randomUUID().toString()));
     Map<String, ?> claim =
         Map.of(
@@ -151,11 +225,6 @@ final class HelmChartIT {
             "POST",
             "persistentvolumeclaims",
             Map.of("metadata", Map.of("name", "backups"), "spec", claim));
-    release.helm(
-        "install",
-        "tls.existingSecret=tls,backup.existingClaim=backups,backup.keySecret=key,config="
-            + SLOW_TIMERS);
-    release.awaitReady(3, List.of());
   }
 
   private static void issue(HelmRelease release, Certificates ca, String name) throws IOException {

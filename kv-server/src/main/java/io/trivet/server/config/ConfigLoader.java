@@ -34,9 +34,6 @@ public final class ConfigLoader {
   /// Stands for a file in messages.
   private static final Path STANDARD_INPUT = Path.of("standard input");
 
-  private static final Set<PosixFilePermission> OF_OTHERS =
-      Set.of(PosixFilePermission.GROUP_READ, PosixFilePermission.OTHERS_READ);
-
   private final ConfigProblems problems = new ConfigProblems();
   private final ConfigPlaces places = new ConfigPlaces();
   private final Set<Option<?>> inFile = new HashSet<>();
@@ -228,12 +225,17 @@ public final class ConfigLoader {
   private void warnIfOthersRead(Path file) {
     try {
       PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-      if (view != null
-          && view.readAttributes().permissions().stream().anyMatch(OF_OTHERS::contains)) {
+      if (view != null && isExposed(file, view.readAttributes().permissions())) {
         warnings.add("others can read the password in " + file + ": chmod 600 it");
       }
     } catch (IOException unreadable) {
       warnings.add("cannot tell who can read " + file + ": " + unreadable.getMessage());
     }
+  }
+
+  /// A read-only file, such as a mounted Secret, may reach the server only through its group.
+  private static boolean isExposed(Path file, Set<PosixFilePermission> permissions) {
+    return permissions.contains(PosixFilePermission.OTHERS_READ)
+        || (permissions.contains(PosixFilePermission.GROUP_READ) && Files.isWritable(file));
   }
 }
