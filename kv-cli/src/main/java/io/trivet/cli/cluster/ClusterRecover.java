@@ -45,7 +45,7 @@ final class ClusterRecover implements Callable<Integer> {
     public Overview look() throws IOException {
       ClusterSurvey survey = lookout.look();
       Overview overview = lookout.overview(survey);
-      scope.requireOneCluster(lookout.ports().getFirst(), survey.map(), overview);
+      scope.requireOneCluster(lookout.ports().getFirst(), survey.map(), overview, Founder::map);
       withoutMap =
           overview.nodes().stream()
               .filter(node -> node.info().problem().endsWith(ClusterSurvey.NO_MAP))

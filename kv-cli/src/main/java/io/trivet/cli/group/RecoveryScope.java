@@ -2,12 +2,9 @@ package io.trivet.cli.group;
 
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.NodeInfo;
-import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
 import io.trivet.raft.map.ClusterMap;
-import io.trivet.raft.map.MalformedMapException;
 import io.trivet.raft.map.MapNode;
-import io.trivet.raft.map.MapText;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// A restored or cloned node lists the addresses of the original deployment. Following them would
 /// force promotions there, just when the original is degraded.
 public final class RecoveryScope {
-  private static final int TIMEOUT_MS = 10_000;
+  /// Asks a node for its cluster map, which is null if it has none.
+  @FunctionalInterface
+  public interface MapReader {
+    @Nullable ClusterMap read(ClientPort port) throws IOException;
+  }
 
   /// Each port is checked once, when it first answers: the recovery restarts members and closes
   /// their connections.
@@ -33,11 +34,11 @@ public final class RecoveryScope {
   ///
   /// @param source the port that gave the map
   /// @throws IOException unless the source is one of them, and all that answer are of one restore
-  public void requireOneCluster(ClientPort source, ClusterMap map, Overview overview)
-      throws IOException {
+  public void requireOneCluster(
+      ClientPort source, ClusterMap map, Overview overview, MapReader maps) throws IOException {
     requireListed(source, overview);
     for (NodeView node : unchecked(overview)) {
-      ClusterMap other = mapOf(node.port());
+      ClusterMap other = maps.read(node.port());
       if (other != null && !isSameDeployment(map, other)) {
         throw foreign(source, node);
       }
@@ -103,15 +104,6 @@ public final class RecoveryScope {
 
   private static boolean hasRemoved(ClusterMap map, MapNode node) {
     return map.removed().stream().anyMatch(each -> each.peer().equals(node.peer()));
-  }
-
-  private static @Nullable ClusterMap mapOf(ClientPort port) throws IOException {
-    RespValue reply = port.call(TIMEOUT_MS, "CLUSTER", "MAP");
-    try {
-      return reply instanceof RespValue.Null ? null : MapText.decode(reply.text());
-    } catch (MalformedMapException e) {
-      throw new IOException(port.address() + " has an unreadable map: " + e.getMessage(), e);
-    }
   }
 
   private static Set<ServerAddress> peers(List<GroupMember> members) {

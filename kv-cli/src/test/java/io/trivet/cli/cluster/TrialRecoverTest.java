@@ -45,10 +45,10 @@ final class TrialRecoverTest {
               map.clusterId(), map.version(), map.keepers(), nodes, map.shards(), map.settings());
       Overview overview = Lookout.through(port(original)).overview();
 
-      assertThatThrownBy(
-              () -> new RecoveryScope().requireOneCluster(port(original), moved, overview))
+      assertThatThrownBy(() ->
+              new RecoveryScope().requireOneCluster(port(original), moved, overview, Founder::map))
           .hasMessageContaining("another deployment or restore");
-      new RecoveryScope().requireOneCluster(port(original), map, overview);
+      new RecoveryScope().requireOneCluster(port(original), map, overview, Founder::map);
     }
   }
 
