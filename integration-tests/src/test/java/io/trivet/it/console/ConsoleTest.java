@@ -8,6 +8,7 @@ import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
 import io.trivet.raft.jraft.TestAuthority;
 import io.trivet.raft.peer.FreePort;
+import io.trivet.server.node.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The console of a single node and of a group. That of a cluster is tried in a browser, by
+/// The console of a single node, a group and a cluster with TLS. The page is tried in a browser, by
 /// `ConsoleInChromiumIT`.
 @Timeout(300)
 @Tag("servers")
@@ -113,6 +114,80 @@ final class ConsoleTest {
     } finally {
       members.forEach(member -> member.destroyForcibly().onExit().join());
     }
+  }
+
+  @Test
+  void withBothPortsJoinAndConsoleUseTls() throws IOException {
+    joinAndBackUp(TestCluster.HOST, true);
+  }
+
+  @Test
+  void aCertificateOfAnotherHostMeansPlainText() throws IOException {
+    joinAndBackUp("unrelated", true);
+  }
+
+  @Test
+  void noCaFileMeansPlainText() throws IOException {
+    joinAndBackUp(TestCluster.HOST, false);
+  }
+
+  /// With a usable certificate the announced plain-text ports are closed, so only TLS can work.
+  private void joinAndBackUp(String name, boolean hasCa) throws IOException {
+    TestAuthority authority = TestAuthority.named("cluster");
+    authority.write(folder.resolve("ca.crt"));
+    authority.issue(name).write(folder, "node");
+    int shift = hasCa && name.equals(TestCluster.HOST) ? 3 : 0;
+    int port = FreePort.any();
+    try (TestCluster<?> cluster =
+            new TestCluster<>(
+                folder, ConsoleTest::launch, node -> node.destroyForcibly().onExit().join());
+        ConsoleCaller console = new ConsoleCaller(port)) {
+      for (int node = 1; node <= 3; node++) {
+        cluster.start(
+            node,
+            "requirepass secret",
+            "group-promise-ms 3000",
+            "backup-to " + Files.createDirectories(folder.resolve("backups")),
+            "metrics-port " + (node == 1 ? port : 0),
+            "tls-port " + (cluster.port(node) + TestCluster.TLS_OFFSET),
+            "tls-cert-file " + folder.resolve("node.crt"),
+            "tls-key-file " + folder.resolve("node.key"),
+            hasCa ? "tls-ca-cert-file " + folder.resolve("ca.crt") : "tls-auth-clients no",
+            "cluster-announce-port " + cluster.port(node + shift),
+            "cluster-nodes 127.0.0.1:%d 127.0.0.1:%d 127.0.0.1:%d"
+                .formatted(
+                    cluster.port(1 + shift), cluster.port(2 + shift), cluster.port(3 + shift)));
+      }
+      Patience.until(
+          () -> "a login",
+          () -> listens(port) && console.logIn("default", "secret").startsWith("200"));
+      Patience.until(
+          () -> "three standbys in sync",
+          () ->
+              console.ask("GET api/picture").split("\"standby\", \"isInSync\": true", -1).length
+                  == 4);
+      assertThat(console.run("POST api/backup")).containsPattern("backup \\S+ of ");
+      if (shift > 0) {
+        assertThat(console.run("POST api/drill")).doesNotContain("\"failed\"");
+      }
+    }
+  }
+
+  private static Process launch(TestCluster<Process> cluster, int node, List<String> directives)
+      throws IOException {
+    Files.write(cluster.home(node).resolve("kv.conf"), directives);
+    List<String> command = NodeProcess.command(128);
+    command.addAll(
+        List.of(
+            "kv.conf",
+            "--dir=data",
+            "--logfile=log",
+            "--bind=127.0.0.1",
+            "--port=" + cluster.port(node)));
+    return new ProcessBuilder(command)
+        .directory(cluster.home(node).toFile())
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .start();
   }
 
   /// The certificate names `localhost`, and not the address on which a member finds itself.

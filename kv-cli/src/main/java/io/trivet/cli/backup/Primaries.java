@@ -3,6 +3,7 @@ package io.trivet.cli.backup;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.cli.resp.Tls;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
@@ -41,13 +42,14 @@ record Primaries(
     RespValue reply = port.call(TIMEOUT_MS, "BACKUP", "PRIMARIES");
     if (reply instanceof RespValue.Array(List<RespValue> words)
         && words.getLast() instanceof RespValue.Array(List<RespValue> who)) {
+      int shift = shiftToPlain(port, words.getFirst().text(), who);
       SortedMap<Integer, ClientPort> ports = new TreeMap<>();
       for (int i = 1; i + 1 < words.size(); i += 2) {
-        ports.put(Integer.parseInt(words.get(i).text()), port(port, words.get(i + 1)));
+        ports.put(Integer.parseInt(words.get(i).text()), port(port, words.get(i + 1), shift));
       }
       List<ClientPort> members = new ArrayList<>();
       for (RespValue address : who.subList(2, who.size())) {
-        members.add(port(port, address));
+        members.add(port(port, address, shift));
       }
       return new Primaries(
           words.getFirst().text(), ports, who.get(0).text(), who.get(1).text(), members);
@@ -80,10 +82,23 @@ record Primaries(
     return copies;
   }
 
-  /// The addresses that a node names are those for the way that the client came by.
-  private static ClientPort port(ClientPort asked, RespValue address) throws IOException {
-    return address.text().isEmpty()
-        ? asked
-        : new ClientPort(ServerAddress.parse(address.text()), asked.login());
+  /// A node that is asked over TLS names TLS ports, but a login with optional TLS needs those of
+  /// the map. Returns what to add to each port.
+  private static int shiftToPlain(ClientPort asked, String map, List<RespValue> who)
+      throws IOException {
+    Tls tls = asked.login().tls();
+    if (tls == null || tls.optionalDistance() == 0 || map.isEmpty()) {
+      return 0;
+    }
+    int named = ServerAddress.parse(who.get(2).text()).port();
+    return SlotCoverage.decode(map).nodes().getFirst().client().port() - named;
+  }
+
+  private static ClientPort port(ClientPort asked, RespValue text, int shift) throws IOException {
+    if (text.text().isEmpty()) {
+      return asked;
+    }
+    ServerAddress named = ServerAddress.parse(text.text());
+    return new ClientPort(new ServerAddress(named.host(), named.port() + shift), asked.login());
   }
 }

@@ -5,19 +5,15 @@ import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.node.SideBySide;
 import io.trivet.cli.resp.ServerAddress;
-import io.trivet.cli.resp.Tls;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.web.JoinClient;
-import io.trivet.storage.value.Bytes;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// Creates, joins and rebalances a cluster from inside a node, for `cluster-nodes`.
@@ -47,8 +43,8 @@ public final class AutoJoinClient implements JoinClient {
       if (!founder.mayBootstrap()) {
         throw new IOException(
             founder.node().id()
-                + " lacks cluster-nodes or knows of an earlier cluster. For a new cluster, restart"
-                + " it with cluster-nodes and an empty dir");
+                + " lacks cluster-nodes, knows of an earlier cluster or has not found its backup-to empty yet."
+                + " For a new cluster, it needs cluster-nodes and an empty dir");
       }
     }
     NodeId first =
@@ -148,12 +144,10 @@ public final class AutoJoinClient implements JoinClient {
   }
 
   private static List<ClientPort> ports(Nodes nodes) {
-    SSLContext context = nodes.tls();
-    Bytes password = Bytes.of(nodes.password().getBytes(StandardCharsets.ISO_8859_1));
     Login login =
-        new Login("", password, nodes.renames())
+        Login.inNode("", nodes.password(), nodes.renames())
             .named("kv-join")
-            .over(context == null ? null : new Tls(context, ""));
+            .overNodeTls(nodes.tls(), "");
     return nodes.addresses().stream()
         .map(address -> new ClientPort(new ServerAddress(address.host(), address.port()), login))
         .toList();

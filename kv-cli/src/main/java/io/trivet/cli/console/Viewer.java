@@ -10,7 +10,6 @@ import io.trivet.cli.node.Login;
 import io.trivet.cli.node.NodeInfo;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
-import io.trivet.cli.resp.Tls;
 import io.trivet.server.web.ConsolePolling;
 import io.trivet.server.web.OwnNode;
 import io.trivet.storage.value.Bytes;
@@ -19,7 +18,6 @@ import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// The nodes as one user reaches them. Each question has a connection of its own, on which the user
@@ -77,11 +75,10 @@ final class Viewer {
   ClientPort ownPort() throws IOException {
     InetSocketAddress address = node.address();
     String host = NetUtil.toAddressString(address.getAddress());
-    SSLContext context = node.tls();
     Login login =
         new Login(user, password, node.renames())
             .named(ConsolePolling.CLIENT_NAME)
-            .over(context == null ? null : new Tls(context, host));
+            .overNodeTls(node.tls(), host);
     return new ClientPort(new ServerAddress(host, address.getPort()), login);
   }
 

@@ -5,6 +5,7 @@ import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
 import io.trivet.cli.resp.Tls;
 import io.trivet.server.SecretFile;
+import io.trivet.server.web.NodeTls;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,8 +14,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// How the tools speak to a member: as whom, and by which names of commands.
 ///
@@ -49,6 +52,7 @@ public record Login(
 
   private static final int LAST_PORT = 65_535;
   private static final Bytes AUTH = Bytes.utf8("AUTH");
+  private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
 
   public Login {
     renames = Map.copyOf(renames);
@@ -62,6 +66,20 @@ public record Login(
   /// One in plain text.
   public Login(String user, Bytes password, Map<String, String> renames) {
     this(user, password, renames, null, 0, 0, "");
+  }
+
+  /// That of a client inside a node.
+  ///
+  /// @param password bytes, one in each char
+  public static Login inNode(String user, String password, Map<String, String> renames) {
+    return new Login(user, Bytes.of(password.getBytes(StandardCharsets.ISO_8859_1)), renames);
+  }
+
+  /// The same with the TLS of the node in which this client runs, or with null in plain text.
+  ///
+  /// @param ownHost an address of that node, which its certificate need not name
+  public Login overNodeTls(@Nullable NodeTls node, String ownHost) {
+    return over(node == null ? null : new Tls(node.context(), ownHost, node.distance()));
   }
 
   /// The same over TLS, or with null in plain text.
@@ -91,16 +109,20 @@ public record Login(
   }
 
   /// The same for a map's addresses, given a node's distance between its two kinds of ports. It has
-  /// no effect in plain text, or if it is no number.
+  /// no effect unless TLS is required, or if it is no number.
   public Login withTlsDistance(String distance) {
-    return tls != null && distance.matches("-?\\d{1,5}")
+    return tls != null && tls.optionalDistance() == 0 && distance.matches("-?\\d{1,5}")
         ? new Login(user, password, renames, tls, Integer.parseInt(distance), timeoutMs, clientName)
         : this;
   }
 
   /// Where a connection to an address goes.
   ServerAddress reached(ServerAddress address) {
-    int port = address.port() + tlsDistance;
+    return above(address, tlsDistance);
+  }
+
+  private static ServerAddress above(ServerAddress address, int distance) {
+    int port = address.port() + distance;
     return port < 1 || port > LAST_PORT ? address : new ServerAddress(address.host(), port);
   }
 
@@ -140,7 +162,32 @@ public record Login(
   /// @throws IOException if the server does not answer, or refuses the password
   public RespClient connect(ServerAddress address, int defaultTimeoutMs) throws IOException {
     int limitMs = timeoutMs > 0 ? timeoutMs : defaultTimeoutMs;
-    RespClient client = RespClient.connect(address.host(), reached(address).port(), limitMs, tls);
+    if (tls == null || tls.optionalDistance() == 0) {
+      return open(reached(address), limitMs, tls);
+    }
+    try {
+      return open(above(address, tls.optionalDistance()), limitMs, tls);
+    } catch (PasswordRefusedException e) {
+      throw e;
+    } catch (IOException e) {
+      RespClient plain = open(address, limitMs, null);
+      if (HAS_WARNED.compareAndSet(false, true)) {
+        // No logger field: the tools would pay for starting the logging.
+        LoggerFactory.getLogger(Login.class)
+            .warn(
+                "TLS to a node failed, so this client uses plain text; further cases are not logged."
+                    + " Check tls-port and the certificates client={} node={} reason={}",
+                clientName,
+                address,
+                e.getMessage());
+      }
+      return plain;
+    }
+  }
+
+  private RespClient open(ServerAddress target, int limitMs, @Nullable Tls over)
+      throws IOException {
+    RespClient client = RespClient.connect(target.host(), target.port(), limitMs, over);
     try {
       client.rename(renames);
       boolean isLoggedIn = !clientName.isEmpty() && isAccepted(client, hello());

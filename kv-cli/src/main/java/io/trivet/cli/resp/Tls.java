@@ -25,13 +25,16 @@ import org.jspecify.annotations.Nullable;
 public final class Tls {
   private final SSLContext context;
   private final String ownHost;
+  private final int optionalDistance;
 
   /// For a client inside a node.
   ///
   /// @param ownHost an address on which that node listens, which its certificate need not name
-  public Tls(SSLContext context, String ownHost) {
+  /// @param optionalDistance see [#optionalDistance()]
+  public Tls(SSLContext context, String ownHost, int optionalDistance) {
     this.context = context;
     this.ownHost = ownHost;
+    this.optionalDistance = optionalDistance;
   }
 
   /// Reads files in the PEM format.
@@ -67,11 +70,16 @@ public final class Tls {
           SecretFile.readKey(certificate, key == null ? certificate : key, keyPasswordFile);
       builder.keyManager(own.getPrivateKey(), (X509Certificate[]) own.getCertificateChain());
     }
-    return new Tls(((JdkSslContext) builder.build()).context(), "");
+    return new Tls(((JdkSslContext) builder.build()).context(), "", 0);
   }
 
   private static InputStream text(Path file) throws IOException {
     return new ByteArrayInputStream(SecretFile.readPem(file).getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  /// 0 if TLS is required. Otherwise it is tried this far above each plain-text port.
+  public int optionalDistance() {
+    return optionalDistance;
   }
 
   /// The engine of one connection.

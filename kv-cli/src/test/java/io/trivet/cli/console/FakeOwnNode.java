@@ -1,5 +1,6 @@
 package io.trivet.cli.console;
 
+import io.trivet.server.web.NodeTls;
 import io.trivet.server.web.OwnNode;
 import io.trivet.storage.repository.ObjectStore;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// A node with users and without ports.
@@ -22,7 +22,7 @@ final class FakeOwnNode implements OwnNode {
   }
 
   @Override
-  public @Nullable SSLContext tls() {
+  public @Nullable NodeTls tls() {
     return null;
   }
 

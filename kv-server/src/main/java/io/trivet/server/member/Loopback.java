@@ -1,6 +1,7 @@
 package io.trivet.server.member;
 
 import io.trivet.server.config.BackupOptions;
+import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DirectiveText;
 import io.trivet.server.config.GroupSettings;
@@ -11,6 +12,7 @@ import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.config.TlsOptions;
 import io.trivet.server.tls.SocketTls;
 import io.trivet.server.web.BackupClient;
+import io.trivet.server.web.NodeTls;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.ObjectStore;
 import java.io.IOException;
@@ -19,7 +21,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.ServiceLoader;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,8 +49,17 @@ public final class Loopback {
   }
 
   /// See [io.trivet.server.web.OwnNode#tls].
-  public static @Nullable SSLContext tls(Config config) throws IOException {
-    return GroupSettings.isKnownByTlsPort(config) ? SocketTls.clientContext(config) : null;
+  public static @Nullable NodeTls tls(Config config) throws IOException {
+    if (GroupSettings.isKnownByTlsPort(config)) {
+      return new NodeTls(SocketTls.clientContext(config), 0);
+    }
+    int distance =
+        GroupSettings.hasBothClusterPorts(config) ? ClusterOptions.tlsDistance(config) : 0;
+    try {
+      return distance == 0 ? null : new NodeTls(SocketTls.clientContext(config), distance);
+    } catch (IOException _) {
+      return null; // with tls-auth-clients no, a node may have no CA file to check the others with
+    }
   }
 
   /// Takes a backup as `backup-user`. Where peers use TLS, so does the backup if a port offers it.
@@ -67,7 +77,7 @@ public final class Loopback {
     var source =
         new BackupClient.Source(
             address(config, isTls),
-            isTls ? SocketTls.clientContext(config) : null,
+            isTls ? new NodeTls(SocketTls.clientContext(config), 0) : tls(config),
             DirectiveText.unicode(config.get(BackupOptions.BACKUP_USER)),
             file == null ? config.get(SecurityOptions.REQUIREPASS) : SecretFiles.password(file),
             config.get(SecurityOptions.RENAME_COMMAND));

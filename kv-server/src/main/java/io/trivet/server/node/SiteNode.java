@@ -8,6 +8,7 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.ObservabilityOptions;
 import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.member.Loopback;
+import io.trivet.server.web.NodeTls;
 import io.trivet.server.web.OwnNode;
 import io.trivet.storage.repository.ObjectStore;
 import io.trivet.storage.value.Bytes;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// This node as the console sees it. TLS is spoken where members speak it to each other's ports for
@@ -28,7 +28,7 @@ record SiteNode(Config config, AccessControl access) implements OwnNode {
   }
 
   @Override
-  public @Nullable SSLContext tls() throws IOException {
+  public @Nullable NodeTls tls() throws IOException {
     return Loopback.tls(config);
   }
 

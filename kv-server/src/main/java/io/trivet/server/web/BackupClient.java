@@ -5,7 +5,6 @@ import io.trivet.storage.repository.ObjectStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// Takes a scheduled backup. Like the console, it is an ordinary client inside the node; kv-cli
@@ -19,7 +18,7 @@ public interface BackupClient {
   /// @param renames see [OwnNode#renames]
   record Source(
       InetSocketAddress address,
-      @Nullable SSLContext tls,
+      @Nullable NodeTls tls,
       String user,
       String password,
       Map<String, String> renames) {

@@ -6,7 +6,6 @@ import io.trivet.raft.map.ClusterMap;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the steps of `kv cluster create`, `add-node` and `rebalance` for `cluster-nodes`. It is an
@@ -26,7 +25,7 @@ public interface JoinClient {
   record Nodes(
       NodeId self,
       List<NodeAddress> addresses,
-      @Nullable SSLContext tls,
+      @Nullable NodeTls tls,
       String password,
       Map<String, String> renames) {
     /// Without the password.

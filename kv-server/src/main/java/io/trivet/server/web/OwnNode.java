@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// The node in which a [Site] runs, as far as a client of it must know it.
@@ -21,7 +20,7 @@ public interface OwnNode {
   /// for plain text.
   ///
   /// @throws IOException if a file cannot be used
-  @Nullable SSLContext tls() throws IOException;
+  @Nullable NodeTls tls() throws IOException;
 
   /// The names that commands have here, by their own in lower case.
   Map<String, String> renames();
