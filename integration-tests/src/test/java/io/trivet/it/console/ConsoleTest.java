@@ -39,7 +39,7 @@ final class ConsoleTest {
   @TempDir Path folder;
 
   @Test
-  void singleNodeTellsKeysOnlyAfterAPasswordAndReadsNoDisk() throws IOException {
+  void singleNodeTellsKeysOnlyAfterAPasswordAndLoadsNoColdKey() throws IOException {
     int port = FreePort.any();
     String[] directives = {"--metrics-port", "" + port, "--slowlog-log-slower-than", "0"};
     try (NodeProcess node = NodeProcess.start(folder, directives);
@@ -68,8 +68,7 @@ final class ConsoleTest {
       String coldReads = coldReads(node);
       console.await("GET api/slow", "hidden-hash");
       assertThat(console.await("POST api/census", "hidden-hash"))
-          .contains("\"bytes\": " + bytes)
-          .doesNotContain("hidden-cold");
+          .contains("\"bytes\": " + bytes, "hidden-cold");
       assertThat(coldReads(node)).isEqualTo(coldReads);
       assertThat(call(node, "SLOWLOG", "GET", "-1").toString())
           .contains("hidden-hash")
