@@ -34,10 +34,10 @@ final class ColdCensusTest {
       client.ask("EXISTS", "string", "row", "list", "stream"); // their records, without values
       assertSizes(largest(client));
 
-      client.askAll(List.of("CONFIG RESETSTAT", "LINDEX list 200", "XLEN stream"));
+      client.askAll(List.of("CONFIG RESETSTAT", "LINDEX list 200", "XLEN stream", "MGET list"));
       assertThat(client.ask("INFO", "stats"))
           .as("retries count once")
-          .contains("keyspace_hits:2\r");
+          .contains("keyspace_hits:3\r");
       assertSizes(largest(client));
 
       client.ask("DEL", "string");

@@ -89,14 +89,14 @@ final class SortPattern {
     }
     Bytes source = key(element);
     ValueType type = txn.type(source);
-    if (type == null) {
-      var _ = txn.exists(source); // a miss
+    if (type != (field == null ? ValueType.STRING : ValueType.HASH)) {
+      var _ = txn.exists(source); // counts the lookup
       return null;
     }
     if (field == null) {
-      return type == ValueType.STRING ? txn.string(source) : null;
+      return txn.string(source);
     }
-    HashValue hash = type == ValueType.HASH ? txn.view(CollectionType.HASH, source) : null;
+    HashValue hash = txn.view(CollectionType.HASH, source);
     return hash == null ? null : hash.get(field);
   }
 }

@@ -51,7 +51,11 @@ public final class MGet {
     for (int i = 0; i < values.length; i++) {
       Bytes key = keys.get(i);
       ValueType type = txn.type(key);
-      values[i] = type == null || type == ValueType.STRING ? txn.string(key) : null;
+      if (type == null || type == ValueType.STRING) {
+        values[i] = txn.string(key);
+      } else {
+        var _ = txn.touch(key); // a hit, as in Redis
+      }
       size.add(values[i]);
     }
     return Reply.bulks(Arrays.asList(values));
