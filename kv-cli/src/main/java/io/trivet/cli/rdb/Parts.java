@@ -78,8 +78,7 @@ public final class Parts implements ValueSink {
 
   @Override
   public void expiringField(Bytes name, Bytes value, long expiresAtMs) throws IOException {
-    boolean isNone = type == RdbType.VALKEY_HASH_WITH_TIMES && expiresAtMs <= 0;
-    Part.field(name, value, isNone ? SnapshotReader.NEVER : expiresAtMs, sink);
+    Part.field(name, value, expiresAtMs == SnapshotReader.NEVER ? 1 : expiresAtMs, sink);
   }
 
   @Override

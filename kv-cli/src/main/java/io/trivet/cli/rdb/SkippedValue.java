@@ -89,14 +89,18 @@ final class SkippedValue implements ValueSink, StreamSink {
 
   @Override
   public void field(Bytes name, Bytes value) {
-    expiringField(name, value, SnapshotReader.NEVER);
+    recordField(SnapshotReader.NEVER);
+  }
+
+  @Override
+  public void expiringField(Bytes name, Bytes value, long expiresAtMs) {
+    recordField(Math.max(1, expiresAtMs)); // for Valkey, 0 is in the past
   }
 
   /// Stops recording once the hash is too large for a payload.
-  @Override
-  public void expiringField(Bytes name, Bytes value, long expiresAtMs) {
+  private void recordField(long expiresAtMs) {
     if (type == RdbType.VALKEY_HASH_WITH_TIMES && offset() <= 1 + Value.Large.THRESHOLD_BYTES) {
-      fields.add(new Field((int) offset(), Math.max(SnapshotReader.NEVER, expiresAtMs)));
+      fields.add(new Field((int) offset(), expiresAtMs));
     }
   }
 

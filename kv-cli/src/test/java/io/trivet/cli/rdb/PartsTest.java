@@ -61,6 +61,20 @@ final class PartsTest {
   }
 
   @Test
+  void aValkeyFieldWithTheTimeZeroHasExpired() throws IOException {
+    byte[] body = {(byte) RdbType.VALKEY_HASH_WITH_TIMES, 1, 1, 'f', 1, 'v'};
+    byte[] dump = Arrays.copyOf(body, body.length + Long.BYTES + PayloadFooter.BYTES);
+    dump[body.length + Long.BYTES] = 80; // the RDB version of Valkey 9
+    List<Part> expected = new ArrayList<>();
+    Part.field(Bytes.utf8("f"), Bytes.utf8("v"), 1, expected::add);
+    List<Part> parts = new ArrayList<>();
+
+    Parts.of(Value.ofDump(Bytes.of(dump)), parts::add);
+
+    assertThat(parts).isEqualTo(expected);
+  }
+
+  @Test
   void agreesOnChecksumsOfAnyLength() {
     byte[] bytes = new byte[100];
     new Random(1).nextBytes(bytes);
