@@ -31,7 +31,7 @@ spec:
             - {name: NAME, value: {{ include "trivet.name" . }}}
             - {name: DOMAIN, value: {{ include "trivet.domain" . }}}
             - {name: REPLICAS, value: "{{ .Values.replicas }}"}
-            - {name: OLD_REPLICAS, value: "{{ dig "spec" "replicas" 0 $old }}"}
+            - {name: OLD_REPLICAS, value: "{{ max (dig "spec" "replicas" 0 $old) (dig "metadata" "annotations" "trivet/replicas" 0 $old) }}"}
             {{- include "trivet.password" . | nindent 12 }}
           resources:
             requests: {cpu: 100m, memory: 256Mi}
