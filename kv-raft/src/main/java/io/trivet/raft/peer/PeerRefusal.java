@@ -22,7 +22,7 @@ public enum PeerRefusal {
           + " an empty dir"),
   PASSWORD(
       "the nodes do not know each other's keys and have no password in common. Give the new node"
-          + " the current requirepass or the current ACL users, or the peer-secret-file if"
+          + " the requirepass of the others (else their ACL users), or the peer-secret-file if"
           + " the others have one; if it is not yours, firewall the"
           + " peer port"),
   CHANGED_KEY(

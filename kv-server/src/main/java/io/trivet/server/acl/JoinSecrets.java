@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /// The password-based secrets with which new nodes join (ADR 0172).
@@ -21,7 +22,8 @@ final class JoinSecrets {
   /// Persistent: never change, never reuse.
   private static final String PREFIX = "trivet peer join ";
 
-  /// Further logins add no secret, which leaves room for the hashes in a proof.
+  /// Beyond this, only `default` adds secrets, and at most as many again. That leaves room for the
+  /// hashes in a proof.
   private static final int MAX_DERIVED = PeerSecrets.MOST / 4;
 
   /// By the stored hash of their password.
@@ -30,6 +32,9 @@ final class JoinSecrets {
 
   @GuardedBy("this")
   private PeerSecrets hashes = PeerSecrets.NONE;
+
+  @GuardedBy("this")
+  private Set<String> defaultHashes = Set.of();
 
   @GuardedBy("this")
   private boolean hasConfiguredPassword;
@@ -52,6 +57,7 @@ final class JoinSecrets {
     Set<String> valid = Set.copyOf(PeerPasswords.ofAdministrators(users));
     String own = Passwords.hash(RuleText.bytes(requirepass));
     hashes = PeerPasswords.of(users);
+    defaultHashes = Set.copyOf(Objects.requireNonNull(users.find(User.DEFAULT)).hashes());
     derived.keySet().retainAll(valid);
     hasConfiguredPassword = !requirepass.isEmpty() && valid.contains(own);
     if (hasConfiguredPassword) {
@@ -88,7 +94,10 @@ final class JoinSecrets {
   private void publish(Set<String> candidates) {
     Set<String> missing = new HashSet<>(candidates);
     missing.removeAll(derived.keySet());
-    unseen = derived.size() < MAX_DERIVED ? missing : Set.of();
+    if (derived.size() >= MAX_DERIVED) {
+      missing.retainAll(derived.size() < 2 * MAX_DERIVED ? defaultHashes : Set.of());
+    }
+    unseen = missing;
     List<String> values = new ArrayList<>(derived.values());
     if (!doPeersDerive || !hasConfiguredPassword) {
       values.addAll(hashes.values());

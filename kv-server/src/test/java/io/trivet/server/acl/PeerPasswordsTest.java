@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,6 +84,17 @@ final class PeerPasswordsTest {
     assertThat(admits(node, "c")).isFalse();
     node.update(users("default on >a +@all"), "a");
     assertThat(admits(node, "b")).isFalse();
+  }
+
+  @Test
+  void otherAdministratorsCannotCrowdOutANewDefaultPassword() throws BadRuleException {
+    List<String> others = IntStream.range(0, 20).mapToObj(i -> "p" + i).toList();
+    JoinSecrets node = new JoinSecrets();
+    node.peersDerive();
+    node.update(users("default on >a >b +@all; app on +@all >" + String.join(" >", others)), "a");
+    others.forEach(each -> node.loggedIn(RuleText.bytes(each)));
+    node.loggedIn(RuleText.bytes("b"));
+    assertThat(admits(node, "b")).isTrue();
   }
 
   private static boolean admits(JoinSecrets node, String requirepass) throws BadRuleException {
