@@ -74,7 +74,9 @@ public final class KeyPrefixes {
         from = at + 1;
       }
     }
-    return prefix.toString();
+    // Such a prefix, as Django's ":1:", stands for all keys of an application.
+    boolean isNameless = prefix.indexOf(":") == 0 && prefix.chars().noneMatch(Character::isLetter);
+    return isNameless ? "" : prefix.toString();
   }
 
   /// Any other segment may be an id, an address or a token, and is shown as `*`. The first may also

@@ -36,6 +36,7 @@ final class KeyPrefixesTest {
   void onlyPrefixesThatARuleWouldHelpAreKept() {
     add(0, "user:{1}", "user:{2}");
     add(0, "v2:7:a", "v2:7:b");
+    add(0, ":1:page", ":1:session");
     add(0, "f3a91c:a", "f3a91c:b");
     add(0, "done:x:a", "done:x:b");
     prefixes.forget("done:");
