@@ -688,7 +688,10 @@ public final class Dispatcher implements AutoCloseable {
 
   private RequestState runFlow(RoutedClient client, FlowHandler flow, Call call) {
     return switch (flow) {
-      case WATCH -> keyed.watch(client, call);
+      case WATCH -> {
+        services.clientPause().noteWatch();
+        yield keyed.watch(client, call);
+      }
       case EXEC -> exec(client, call);
     };
   }

@@ -47,6 +47,8 @@ public final class ClientPause implements PauseControl {
   /// Longer than any process lives, and short enough to be added to a time.
   private static final long MOST_NS = Long.MAX_VALUE / 2;
 
+  private static final long RECENT_WATCH_NS = TimeUnit.SECONDS.toNanos(60);
+
   private static final State NONE = new State(false, Scope.WRITE, 0);
 
   private final Clock clock;
@@ -54,10 +56,13 @@ public final class ClientPause implements PauseControl {
   private volatile State ofOperator = NONE;
   private volatile State ofHandOver = NONE;
   private volatile State ofBackup = NONE;
+  private volatile State ofWatches = NONE;
+  private volatile long lastWatchNs;
   private volatile boolean mayBeOn;
 
   public ClientPause(Clock clock) {
     this.clock = clock;
+    this.lastWatchNs = clock.monotonicNs() - RECENT_WATCH_NS;
   }
 
   @Override
@@ -105,6 +110,26 @@ public final class ClientPause implements PauseControl {
     resumeAll();
   }
 
+  /// A WATCH is being executed.
+  public void noteWatch() {
+    lastWatchNs = clock.monotonicNs();
+  }
+
+  /// Holds back only WATCH, for this long. Returns false and does nothing if clients do not use it.
+  public synchronized boolean holdWatches(long forMs) {
+    long nowNs = clock.monotonicNs();
+    if (nowNs - lastWatchNs >= RECENT_WATCH_NS) {
+      return false;
+    }
+    ofWatches = ofWatches.atLeast(Scope.ALL, forMs, nowNs);
+    mayBeOn = true;
+    return true;
+  }
+
+  private boolean isOn() {
+    return holdsWrites() || ofWatches.leftNs(clock.monotonicNs()) > 0;
+  }
+
   @Override
   public boolean holdsWrites() {
     long nowNs = clock.monotonicNs();
@@ -150,7 +175,7 @@ public final class ClientPause implements PauseControl {
     if (!mayBeOn) {
       return false;
     }
-    if (!holdsWrites()) {
+    if (!isOn()) {
       noteEnd();
       return false;
     }
@@ -175,15 +200,16 @@ public final class ClientPause implements PauseControl {
 
   private long leftNs(CommandSpec spec, Transaction transaction) {
     long nowNs = clock.monotonicNs();
+    long watchNs = spec.handler() == FlowHandler.WATCH ? ofWatches.leftNs(nowNs) : 0;
     return Math.max(
-        ofOperator.leftNs(spec, transaction, nowNs),
+        Math.max(watchNs, ofOperator.leftNs(spec, transaction, nowNs)),
         Math.max(
             ofHandOver.leftNs(spec, transaction, nowNs),
             ofBackup.leftNs(spec, transaction, nowNs)));
   }
 
   private synchronized void noteEnd() {
-    mayBeOn = holdsWrites();
+    mayBeOn = isOn();
   }
 
   /// Takes all out first: a client that another pause holds comes back at once.

@@ -26,6 +26,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -145,6 +148,23 @@ final class ColocateTest {
             failOver(tag);
           };
       assertThat(commitsAfter(writes, tag + "written", tag + "missing")).containsOnly(false);
+    }
+  }
+
+  @Test
+  void shortWatchesCommitWhileARuleMovesTheirKeys() throws Exception {
+    create(2);
+    try (RedisTalk watcher = cluster.node(2).talk();
+        ExecutorService operator = Executors.newSingleThreadExecutor()) {
+      run(watcher, "WATCH {a} {b} {c}; SET {a} 1; SET {b} 1; SET {c} 1; UNWATCH");
+      Future<?> change = operator.submit(() -> ask("CLUSTER COLOCATE ADD app:"));
+      int jobs = 0;
+      for (; !change.isDone(); jobs++) {
+        run(watcher, "WATCH app:%d; EXISTS app:%<d; MULTI; INCR app:%<d".formatted(jobs));
+        assertThat(run(watcher, "EXEC")).containsExactly("[1]");
+      }
+      assertThat(change.get()).asString().startsWith("[app:");
+      assertThat(jobs).isPositive();
     }
   }
 

@@ -76,7 +76,7 @@ public final class KeyspaceBranches implements ShardBranches {
     this.reservations = txn.keyspace().reservations();
     this.residence = new Residence(txn.keyspace());
     this.rules = txn.keyspace().rules();
-    this.ruleSteps = new RuleSteps(txn.keyspace(), site.loop());
+    this.ruleSteps = new RuleSteps(services.clientPause(), txn.keyspace(), site.loop());
     this.avoidsLoopUntilNs = services.clock().monotonicNs();
   }
 

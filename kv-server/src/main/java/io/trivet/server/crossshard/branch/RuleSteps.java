@@ -6,6 +6,7 @@ import io.trivet.server.crossshard.step.RuleOperation;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.session.ClientPause;
 import io.trivet.server.thread.RootTask;
 import io.trivet.storage.draft.Draft;
 import io.trivet.storage.draft.Relocation;
@@ -30,6 +31,7 @@ final class RuleSteps {
   /// A search that no operation has used for so long was abandoned.
   private static final long IDLE_SECONDS = 60;
 
+  private final ClientPause pause;
   private final Keyspace keyspace;
   private final ScheduledExecutorService timer;
 
@@ -39,7 +41,8 @@ final class RuleSteps {
   @GuardedBy("this")
   private @Nullable Future<?> timeout;
 
-  RuleSteps(Keyspace keyspace, ScheduledExecutorService timer) {
+  RuleSteps(ClientPause pause, Keyspace keyspace, ScheduledExecutorService timer) {
+    this.pause = pause;
     this.keyspace = keyspace;
     this.timer = timer;
   }
@@ -66,6 +69,8 @@ final class RuleSteps {
         yield Reply.array(
             List.of(Reply.integer(isDone ? 1 : 0), Reply.integer(running.contentBytes())));
       }
+      case RuleOperation.HoldWatches _ ->
+          Reply.integer(pause.holdWatches(2 * RuleOperation.HoldWatches.DRAIN_MS) ? 1 : 0);
       case RuleOperation.ListKeys(PlacementRules rules) -> list(rules, txn);
       case RuleOperation.Relocate move -> {
         Relocation.write(draft, txn, holder, move.rules(), move.leaving(), move.arriving());

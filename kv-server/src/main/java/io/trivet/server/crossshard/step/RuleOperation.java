@@ -23,6 +23,13 @@ public sealed interface RuleOperation extends Operation {
   /// @param isFirst whether it may begin a search, in place of any other
   record Search(PlacementRules rules, boolean isFirst) implements RuleOperation {}
 
+  /// Holds new WATCHes back briefly, so that open ones reach their EXEC before their keys move. The
+  /// reply is 1, or 0 if the shard has had no recent WATCH and holds none.
+  record HoldWatches(PlacementRules rules) implements RuleOperation {
+    /// How long the change then waits. The hold lasts twice as long, until the shard is reserved.
+    public static final long DRAIN_MS = 250;
+  }
+
   /// Lists what the search has found, once the whole shard is reserved. The reply is an array: the
   /// shard's current rules, and then a database and a name for each key.
   record ListKeys(PlacementRules rules) implements RuleOperation {}

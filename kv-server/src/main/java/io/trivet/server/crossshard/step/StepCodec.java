@@ -32,6 +32,7 @@ import java.util.List;
 ///  10 Search       rules bytes | isFirst flag
 ///  11 ListKeys     rules bytes
 ///  12 Relocate     rules bytes | list of (database u32 | key bytes) | list of bytes
+///  13 HoldWatches  rules bytes
 ///  16 Describe     run
 ///  17 Read         database u32 | key bytes | from u64 | to u64 | chunkBytes u32
 ///  18 Probe        database u32 | key bytes | chunk bytes
@@ -55,6 +56,7 @@ public final class StepCodec {
   private static final int SEARCH = 10;
   private static final int LIST_KEYS = 11;
   private static final int RELOCATE = 12;
+  private static final int HOLD_WATCHES = 13;
   private static final int DESCRIBE = 16;
   private static final int READ = 17;
   private static final int PROBE = 18;
@@ -103,6 +105,7 @@ public final class StepCodec {
     switch (operation) {
       case RuleOperation.Search search ->
           out.u8(SEARCH).bytes(rules.array()).flag(search.isFirst());
+      case RuleOperation.HoldWatches _ -> out.u8(HOLD_WATCHES).bytes(rules.array());
       case RuleOperation.ListKeys _ -> out.u8(LIST_KEYS).bytes(rules.array());
       case RuleOperation.Relocate move ->
           out.u8(RELOCATE)
@@ -165,6 +168,7 @@ public final class StepCodec {
           new Operation.RunBorrowing(run(in), in.list(TransactionFields::readBytes));
       case ADOPT -> new Operation.Adopt(readBytes(in));
       case SEARCH -> new RuleOperation.Search(rules(in), in.flag());
+      case HOLD_WATCHES -> new RuleOperation.HoldWatches(rules(in));
       case LIST_KEYS -> new RuleOperation.ListKeys(rules(in));
       case RELOCATE ->
           new RuleOperation.Relocate(

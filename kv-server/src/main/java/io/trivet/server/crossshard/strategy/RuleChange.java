@@ -36,6 +36,7 @@ public final class RuleChange implements CrossShardRequest {
   private final Consumer<Reply> done;
   private RequestMemory.Lease results;
   private boolean isSearched;
+  private boolean drainsWatches;
   private boolean isTooSlow;
   private @Nullable RuleTransaction attempt;
   private Reply reply = Reply.OK;
@@ -137,10 +138,23 @@ public final class RuleChange implements CrossShardRequest {
             reply = Reply.error(ErrorText.RULES_TOO_MANY_BYTES, request.maxMegabytes());
             execution.rollBack();
           } else if (isDone) {
-            execution.commit();
+            holdWatches(execution);
           } else {
             search(execution, false);
           }
+        });
+  }
+
+  /// A watch fails if its key moves, and some libraries then drop their work (ADR 0145).
+  private void holdWatches(Execution execution) {
+    execution.runChunk(
+        RuleTransaction.steps(
+            execution, _ -> List.of(new RuleOperation.HoldWatches(request.target()))),
+        answers -> {
+          drainsWatches =
+              answers.values().stream()
+                  .anyMatch(answer -> StepResult.decode(answer).reply(0).equals(Reply.integer(1)));
+          execution.commit();
         });
   }
 
@@ -156,7 +170,12 @@ public final class RuleChange implements CrossShardRequest {
     if (outcome instanceof Outcome.Completed && !isSearched && reply.equals(Reply.OK)) {
       isSearched = true;
       results = memory.lease();
-      start();
+      if (drainsWatches) {
+        scheduler.after(
+            TimeUnit.MILLISECONDS.toNanos(RuleOperation.HoldWatches.DRAIN_MS), this::start);
+      } else {
+        start();
+      }
     } else if (isTooSlow) {
       done.accept(Reply.error(ErrorText.RULES_TOO_SLOW, MAX_EXPORT_SECONDS));
     } else if (outcome instanceof Outcome.TooLarge) {

@@ -101,14 +101,16 @@ final class StepCodecTest {
     List<Operation> operations =
         List.of(
             new RuleOperation.Search(rules, true),
+            new RuleOperation.HoldWatches(rules),
             new RuleOperation.ListKeys(rules),
             new RuleOperation.Relocate(rules, List.of(new DatabaseKey(3, a)), List.of(a)));
     Bytes encoded = StepCodec.encode(new StepCodec.Content(Caller.PLAIN, operations));
 
     assertThat(HexFormat.of().formatHex(encoded.array()))
         .isEqualTo(
-            "00000000000003"
+            "00000000000004"
                 + "0a000000013201"
+                + "0d0000000132"
                 + "0b0000000132"
                 + "0c0000000132"
                 + "00000001000000030000000161"
