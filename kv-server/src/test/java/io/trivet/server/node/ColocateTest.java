@@ -160,7 +160,8 @@ final class ColocateTest {
       Future<?> change = operator.submit(() -> ask("CLUSTER COLOCATE ADD app:"));
       int jobs = 0;
       for (; !change.isDone(); jobs++) {
-        run(watcher, "WATCH app:%d; EXISTS app:%<d; MULTI; INCR app:%<d".formatted(jobs));
+        run(watcher, "WATCH app:%d; MULTI; INCR app:%<d".formatted(jobs));
+        Thread.sleep(40); // so that a watch is open nearly all the time
         assertThat(run(watcher, "EXEC")).containsExactly("[1]");
       }
       assertThat(change.get()).asString().startsWith("[app:");
