@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// the fewest transfers, then the fewest displaced voters, then the smallest shards. A plan uses
 /// only ports that have no member now, so no two moves wait for each other.
 ///
+/// Automatic failover counts before evenness: see [#blockingFailover] and ADR 0178.
+///
 /// Threads: confined to its caller; one plan per instance.
 final class Balancer {
   /// Each cost outweighs any sum of those below it.
@@ -59,8 +61,13 @@ final class Balancer {
 
   /// Evens out everything. All wanted members are up.
   List<Move> rebalance() throws PlacementException {
-    placeCopies(
-        shard -> new Need(List.of(), shard.wantedCopies().size(), copyOptions(shard, _ -> true)));
+    placeCopies(shard -> {
+      List<NodeId> present = shard.wantedCopies();
+      List<NodeId> blocking = blockingFailover(shard, present.size());
+      Predicate<MapNode> fits =
+          node -> present.contains(node.id()) || !blocking.contains(node.id());
+      return new Need(List.of(), present.size(), copyOptions(shard, fits));
+    });
     List<Move> moves = placeVoters(false);
     moves.addAll(placePrimaries(moves));
     return moves;
@@ -139,7 +146,7 @@ final class Balancer {
   }
 
   private void placeCopies(Function<MapShard, Need> needOf) throws PlacementException {
-    List<Need> needs = keep(needOf);
+    List<Need> needs = keep(shard -> preferPromotable(shard, needOf.apply(shard)));
     Assignment assignment = new Assignment();
     for (MapNode node : eligible) {
       int kept = placed.getOrDefault(node.id(), 0);
@@ -148,6 +155,36 @@ final class Balancer {
       assignment.addNode(node.id(), capacity, loads.freePorts(node), n -> UNEVEN * (kept + n));
     }
     copies.putAll(solve(assignment, needs, "a shard port, memory and disk space for a copy"));
+  }
+
+  private Need preferPromotable(MapShard shard, Need need) {
+    List<NodeId> blocking = blockingFailover(shard, need.kept().size() + need.more());
+    long penalty = UNEVEN * (shards.size() + 1);
+    List<Option> options = new ArrayList<>();
+    for (Option option : need.options()) {
+      long extra = blocking.contains(option.node().id()) ? penalty : 0;
+      options.add(new Option(option.node(), option.cost() + extra, option.needsPort()));
+    }
+    return new Need(need.kept(), need.more(), options);
+  }
+
+  /// The nodes that refuse promotion, except one that may hold the third of `count` copies. Empty
+  /// if all nodes refuse, because no placement helps then.
+  private List<NodeId> blockingFailover(MapShard shard, int count) {
+    List<NodeId> refusing =
+        eligible.stream().map(MapNode::id).filter(node -> !seen.isPromotable(node)).toList();
+    if (refusing.isEmpty() || refusing.size() == eligible.size()) {
+      return List.of();
+    }
+    if (count < MapShard.MEMBERS) {
+      return refusing;
+    }
+    NodeId third =
+        refusing.stream()
+            .filter(node -> shard.wantedRole(node) == COPY)
+            .findFirst()
+            .orElse(refusing.get(shard.number() % refusing.size()));
+    return refusing.stream().filter(node -> !node.equals(third)).toList();
   }
 
   /// Places the voters around the copies, and returns the moves of both.
@@ -241,8 +278,7 @@ final class Balancer {
     }
     for (MapShard shard : shards) {
       List<Option> options = new ArrayList<>();
-      List<NodeId> willing = copiesOf(shard).stream().filter(this::takesPrimaries).toList();
-      for (NodeId node : willing.isEmpty() ? copiesOf(shard) : willing) {
+      for (NodeId node : primaryCandidates(shard)) {
         long cost = primaryCost(shard, node, inherited.get(shard.number()));
         options.add(new Option(map.node(node), cost, false));
       }
@@ -252,15 +288,22 @@ final class Balancer {
     List<Move> moves = new ArrayList<>();
     for (MapShard shard : shards) {
       NodeId node = assignment.chosen(shard.number()).getFirst();
-      if (takesPrimaries(node) && primaryCost(shard, node, inherited.get(shard.number())) > 0) {
+      if (seen.isPromotable(node) && primaryCost(shard, node, inherited.get(shard.number())) > 0) {
         moves.add(new Move.Primary(shard.number(), node));
       }
     }
     return moves;
   }
 
-  private boolean takesPrimaries(NodeId node) {
-    return up(map.node(node)).takesPrimaries();
+  /// A primary stays if its successor would have no promotable standby.
+  private List<NodeId> primaryCandidates(MapShard shard) {
+    List<NodeId> all = copiesOf(shard);
+    List<NodeId> promotable = all.stream().filter(seen::isPromotable).toList();
+    ShardStatus status = seen.shard(shard.number());
+    if (promotable.size() == 1 && status != null && all.contains(status.primary())) {
+      return List.of(status.primary());
+    }
+    return promotable.isEmpty() ? all : promotable;
   }
 
   private long primaryCost(MapShard shard, NodeId node, @Nullable NodeId preferred) {

@@ -13,7 +13,7 @@ public sealed interface NodeStatus {
   /// @param shardPorts its `shard-ports`; 0 if it configures none, and so keeps the map's value
   /// @param freeDiskBytes beyond what it keeps free for itself
   /// @param maxCopies how many copies its memory can hold open, whatever their size
-  /// @param takesPrimaries false with `cluster-replica-no-failover yes`
+  /// @param takesPrimaries false with `cluster-replica-no-failover yes` or `replica-priority 0`
   record Up(
       NodeAddress client,
       NodeAddress peerAddress,

@@ -35,6 +35,12 @@ public record Observations(
     return up(node) != null;
   }
 
+  /// False if the node reports that it does not replace a failed primary.
+  boolean isPromotable(NodeId node) {
+    NodeStatus.Up up = up(node);
+    return up == null || up.takesPrimaries();
+  }
+
   /// Whether the node has been missing for at least so long.
   boolean isMissing(NodeId node, long leastMs) {
     return nodes.get(node) instanceof NodeStatus.Missing(long forMs) && forMs >= leastMs;

@@ -69,7 +69,11 @@ public final class Planner {
                   .map(NodeId::text)
                   .collect(Collectors.joining(", "));
           String omission = "Nodes that are down get no shards: " + down;
-          String even = "copies and primaries are as even as zones and free room allow";
+          boolean arePromotable =
+              map.nodes().stream().map(MapNode::id).allMatch(seen::isPromotable);
+          String even =
+              "copies and primaries are as even as zones%s and free room allow"
+                  .formatted(arePromotable ? "" : ", nodes that refuse promotion");
           return moves.isEmpty()
               ? new Unchanged(down.isEmpty() ? even : even + ". " + omission)
               : begin(edit, goal, moves, down.isEmpty() ? List.of() : List.of(omission + "."));
@@ -325,7 +329,28 @@ public final class Planner {
             moves,
             0,
             0));
-    return accept(edit, moves, warnings);
+    List<String> all = new ArrayList<>(warnings);
+    for (MapShard shard : map.shards()) {
+      if (lacksFailoverAfter(shard, moves)) {
+        all.add(
+            "Shard %d will have no automatic failover: every standby has replica-priority 0 or cluster-replica-no-failover yes."
+                .formatted(shard.number()));
+      }
+    }
+    return accept(edit, moves, all);
+  }
+
+  private boolean lacksFailoverAfter(MapShard shard, List<Move> moves) {
+    ShardStatus status = seen.shard(shard.number());
+    MapShard planned = status == null ? shard : shard.withPreferred(status.primary());
+    for (Move move : moves) {
+      if (move.shard() == shard.number()) {
+        planned = Moves.after(planned, move);
+      }
+    }
+    List<NodeId> standbys = new ArrayList<>(planned.wantedCopies());
+    standbys.remove(planned.wantedPrimary());
+    return !standbys.isEmpty() && standbys.stream().noneMatch(seen::isPromotable);
   }
 
   private PlanResult accept(MapEdit edit, List<Move> moves, List<String> warnings) {

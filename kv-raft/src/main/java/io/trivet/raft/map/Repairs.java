@@ -189,7 +189,8 @@ final class Repairs {
             || (shard.isSettled() && OperationRunner.obstacle(edit, seen, loads, next) == null));
   }
 
-  /// Best first: a former copy that has not left, the emptiest nodes, and last the shard's voters.
+  /// Best first: a former copy that has not left, the emptiest nodes, and then the shard's voters.
+  /// A node that refuses promotion comes last, but is better than a missing copy.
   private List<NodeId> candidates(MapShard shard, NodeId lost, MemberRole role, NodeLoads loads) {
     boolean isCopy = role == MemberRole.COPY;
     return upNodes.stream()
@@ -198,6 +199,7 @@ final class Repairs {
                 || Moves.canReplace(edit, shard, lost, node))
         .sorted(
             Comparator.comparing((NodeId node) -> !(isCopy && shard.isCopy(node)))
+                .thenComparing(node -> isCopy && !seen.isPromotable(node))
                 .thenComparing(node -> shard.wantedRole(node) == MemberRole.VOTER)
                 .thenComparingInt(node -> isCopy ? loads.copies(node) : loads.members(node))
                 .thenComparing(loads::isReceiving)

@@ -70,13 +70,33 @@ final class PlannerTest {
 
   @Test
   void rebalanceGivesNoPrimaryToANodeThatRefusesPromotion() {
-    NodeStatus.Up up = machine("10.0.0.1");
-    cluster.machines.put(
-        node(1),
-        new NodeStatus.Up(up.client(), up.peerAddress(), 16, GIGABYTE, 9, up.versions(), false));
+    cluster.refusePromotion(1);
 
-    assertThat(cluster.run(Planner::rebalance).moves())
-        .containsExactly(new Move.Primary(1, node(2)));
+    assertThat(cluster.run(Planner::rebalance).warnings()).isEmpty();
+    assertThat(cluster.count(MapShard::copies)).containsExactly(0, 3, 3);
+  }
+
+  @Test
+  void nodeThatRefusesPromotionGetsOnlyThirdCopies() {
+    cluster.refusePromotion(4);
+    cluster.add(4, "d");
+    assertThat(cluster.planner().rebalance()).isInstanceOf(PlanResult.Unchanged.class);
+    cluster.run(planner -> planner.setCopies(3));
+    cluster.run(Planner::rebalance);
+    assertThat(cluster.count(MapShard::copies).getLast()).isEqualTo(2);
+    cluster.run(planner -> planner.setCopies(2));
+    cluster.run(planner -> planner.removeNode(node(1)));
+    assertThat(cluster.count(MapShard::copies)).containsExactly(3, 3, 0);
+  }
+
+  @Test
+  void planNamesTheShardsWithoutAPromotableStandby() {
+    cluster.refusePromotion(2);
+    assertThat(cluster.request(planner -> planner.splitShard(3)).warnings())
+        .filteredOn(warning -> warning.contains("no automatic failover"))
+        .singleElement()
+        .asString()
+        .startsWith("Shard 1 ");
   }
 
   @Test

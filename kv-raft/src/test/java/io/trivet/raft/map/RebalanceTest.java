@@ -133,6 +133,34 @@ final class RebalanceTest {
   }
 
   @Test
+  void neverTakesAutomaticFailoverFromAShard() throws PlacementException {
+    for (long seed : SEEDS) {
+      Random random = new Random(seed);
+      SimCluster cluster = new SimCluster(randomLayout(random), seed);
+      if (random.nextBoolean()) {
+        cluster.run(planner -> planner.setCopies(3));
+      }
+      random.ints(1 + random.nextInt(5), 1, 6).forEach(cluster::refusePromotion);
+      List<Integer> before = withFailover(cluster);
+      if (!(cluster.planner().rebalance() instanceof PlanResult.Unchanged)) {
+        cluster.run(Planner::rebalance);
+      }
+      assertThat(before).as("seed %d", seed).isSubsetOf(withFailover(cluster));
+    }
+  }
+
+  private static List<Integer> withFailover(SimCluster cluster) {
+    Observations seen = cluster.observe();
+    return cluster.map.shards().stream()
+        .filter(shard ->
+            shard.copies().stream()
+                .filter(seen::isPromotable)
+                .anyMatch(node -> !node.equals(seen.shard(shard.number()).primary())))
+        .map(MapShard::number)
+        .toList();
+  }
+
+  @Test
   void aFourthNodeGetsOneCopyAndNoVoterMoves() throws PlacementException {
     SimCluster cluster = SimCluster.of(SampleMap.nodes(3), 3, 1);
     cluster.add(4, "");

@@ -35,6 +35,17 @@ final class RepairsTest {
   }
 
   @Test
+  void prefersAPromotableVoterToAnEmptyNodeThatRefusesPromotion() throws PlacementException {
+    SimCluster cluster = SimCluster.of(SampleMap.nodes(3), 3, 1);
+    cluster.refusePromotion(4);
+    cluster.add(4, "");
+    cluster.stop(node(1));
+    cluster.runFor(REPAIR_AFTER_MS);
+    cluster.settle();
+    assertThat(cluster.count(MapShard::copies)).containsExactly(0, 3, 3, 0);
+  }
+
+  @Test
   void anEarlierReturnCancelsTheRepair() throws PlacementException {
     for (int nodes = 3; nodes <= 4; nodes++) {
       SimCluster cluster = SimCluster.of(SampleMap.nodes(nodes), 3, 1);

@@ -95,6 +95,21 @@ final class SimCluster {
     request(planner -> planner.addNode(node(number), zone, boot(number)));
   }
 
+  /// Gives a machine `replica-priority 0`.
+  void refusePromotion(int number) {
+    NodeStatus.Up up = boot(number);
+    machines.put(
+        node(number),
+        new NodeStatus.Up(
+            up.client(),
+            up.peerAddress(),
+            up.shardPorts(),
+            up.freeDiskBytes(),
+            up.maxCopies(),
+            up.versions(),
+            false));
+  }
+
   void stop(NodeId node) {
     downSinceMs.putIfAbsent(node, nowMs);
   }
