@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -145,6 +146,40 @@ final class ScheduledBackupTest {
     nodes.startStandalone(1, lines);
     backUp(folder.resolve("elsewhere"));
     assertSuspendedUntilAManualBackup(real);
+  }
+
+  @Test
+  void restoreCanBeRepeatedAfterTheScheduleHasPruned() throws IOException {
+    nodes.startStandalone(1, directives("backup-every 3600"));
+    awaitBackup();
+    awaitReply(nodes.port(1), "OK", "SET", "a", "early");
+    Instant early = Instant.now().plusMillis(1);
+    Patience.until(() -> "a later time", () -> Instant.now().isAfter(early.plusMillis(50)));
+    awaitReply(nodes.port(1), "OK", "SET", "a", "late");
+    Instant late = Instant.now().plusMillis(1);
+    Patience.until(
+        () -> "the archive",
+        () -> repository().archive().histories().getLast().reachMs() > late.toEpochMilli());
+    destroy(1);
+    String old = repository().timesMs().lastKey();
+    Tool.restore(place, KEY, key, "--to-time", early, "--dir", nodes.directory(1)).success();
+
+    nodes.startStandalone(1, directives("backup-every 1", "backup-keep 1"));
+    Patience.until(() -> "a new backup", () -> !repository().timesMs().lastKey().equals(old));
+    String next = repository().timesMs().lastKey();
+    Patience.until(() -> "a prune", () -> !repository().timesMs().containsKey(next));
+    destroy(1);
+    Tool.restore(place, KEY, key, "--to-time", late, "--dir", nodes.directory(1)).success();
+    assertThat(Restored.in(nodes.directory(1))).containsEntry("a", "late");
+  }
+
+  @Test
+  void outdatedRequirepassIsNamedAsTheCause() throws IOException {
+    nodes.startStandalone(
+        1, directives("backup-every 1", "requirepass old", "user default on +@all >" + PASSWORD));
+    Patience.until(
+        () -> "the schedule's error",
+        () -> call(nodes.port(1), "INFO").contains("logs in with this node's requirepass"));
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.ObjectStore;
 import io.trivet.storage.repository.Pruning;
 import io.trivet.storage.repository.Repository;
+import io.trivet.storage.repository.RepositoryException;
 import io.trivet.storage.repository.RepositoryLock;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
@@ -36,6 +37,9 @@ public final class BackupSchedule {
   private static final long LONGEST_RETRY_MS = TimeUnit.HOURS.toMillis(1);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
+  /// How long locks may postpone pruning before that is a failure. A dead one expires sooner.
+  private static final long LOCKED_OUT_NS = TimeUnit.HOURS.toNanos(1);
+
   /// A backup further in the future comes from a wrong clock, and must not suspend the schedule.
   private static final long SKEW_MS = TimeUnit.MINUTES.toMillis(10);
 
@@ -63,6 +67,9 @@ public final class BackupSchedule {
   private long notifiedMs;
   private long nextCheckNs;
   private long retryMs = CHECK_MS;
+  private @Nullable Long lockedOutSinceNs;
+  private volatile String backupError = "";
+  private volatile String pruneError = "";
   private volatile boolean isStopped;
   private volatile @Nullable Thread thread;
 
@@ -77,7 +84,7 @@ public final class BackupSchedule {
     this.place = place;
     this.job = job;
     this.member = member;
-    this.guard = new ScheduleGuard(member);
+    this.guard = new ScheduleGuard(member, clock);
     this.everyMs = everyMs;
     this.keep = keep;
     this.clock = clock;
@@ -101,10 +108,13 @@ public final class BackupSchedule {
   void tick() {
     boolean isActive = member.isActive();
     long lastBackupMs = member.lastBackupMs();
-    boolean isUnconfirmed = member.restore() == ScheduleGuard.Restore.UNCONFIRMED;
+    if (!isActive) {
+      backupError = "";
+      pruneError = "";
+    }
     boolean mustCheck =
         (isActive && clock.monotonicNs() - nextCheckNs >= 0)
-            || ((isActive || isUnconfirmed) && lastBackupMs != notifiedMs);
+            || ((isActive || guard.mustFollow()) && lastBackupMs != notifiedMs);
     if (isStopped || !mustCheck) {
       return;
     }
@@ -120,11 +130,10 @@ public final class BackupSchedule {
       } else {
         guard.follow(repository, idsToCheck(times));
       }
+      backupError = "";
       retryMs = CHECK_MS;
     } catch (IOException | RuntimeException e) {
-      report(
-          "scheduled backup failed and will be retried. Check backup-to, backup-user and backup-password-file",
-          e);
+      backupError = report("scheduled backup failed and will be retried", e);
       pauseMs = retryMs;
       retryMs = Math.min(2 * retryMs, LONGEST_RETRY_MS);
     }
@@ -211,15 +220,42 @@ public final class BackupSchedule {
     if (keep == 0) {
       return;
     }
-    try (RepositoryLock lock = lockForPruning(repository)) {
+    try (RepositoryLock lock = lockOrPostpone(repository)) {
+      if (lock == null) {
+        return;
+      }
+      long keepBeforeMs = RestoreRetention.keepBeforeMs(repository.store(), clock.wallMs());
       long keepFromMs = newestMs - keep * everyMs + TICK_MS;
-      Pruning pruned = Pruning.run(repository, lock, keep, keepFromMs, Set.of());
+      Pruning pruned =
+          Pruning.run(
+              repository, lock, keep, ms -> ms < keepBeforeMs || ms >= keepFromMs, Set.of());
+      pruneError = "";
       LOG.info(
           "pruned the backup repository backups={} wal_bytes={}",
           pruned.backups().size(),
           pruned.logBytes());
     } catch (IOException e) {
-      report("pruning failed and will be retried after the next backup. Check backup-to", e);
+      pruneError =
+          "cannot prune: "
+              + report(
+                  "pruning failed and will be retried after the next backup. Check backup-to", e);
+    }
+  }
+
+  /// Null if a backup has a lock, which is normal: one is running, or its primary was killed.
+  private @Nullable RepositoryLock lockOrPostpone(Repository repository) throws IOException {
+    try {
+      RepositoryLock lock = lockForPruning(repository);
+      lockedOutSinceNs = null;
+      return lock;
+    } catch (RepositoryException e) {
+      if (lockedOutSinceNs == null) {
+        lockedOutSinceNs = clock.monotonicNs();
+      } else if (clock.monotonicNs() - lockedOutSinceNs > LOCKED_OUT_NS) {
+        throw e;
+      }
+      LOG.info("pruning is postponed until after the next backup reason={}", e.getMessage());
+      return null;
     }
   }
 
@@ -228,11 +264,20 @@ public final class BackupSchedule {
         repository.store(), RepositoryLock.Purpose.PRUNE, clock, new SecureRandom());
   }
 
-  private void report(String event, Exception failure) {
+  /// Returns the reason, in one line.
+  private String report(String event, Exception failure) {
+    String reason = FileFailure.text(failure).replaceAll("\\s+", " ");
     if (!isStopped) {
       failures.incrementAndGet();
-      LOG.error("{} reason={}", event, FileFailure.text(failure).replaceAll("\\s+", " "));
+      LOG.error("{} reason={}", event, reason);
     }
+    return reason;
+  }
+
+  /// Why the last backup or prune failed; empty after a success. Any thread may ask.
+  String error() {
+    String error = backupError;
+    return error.isEmpty() ? pruneError : error;
   }
 
   /// Failed backups and prunes; any thread may ask.

@@ -215,6 +215,12 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
   }
 
   @Override
+  public String scheduleError() {
+    BackupSchedule planned = schedule;
+    return planned == null ? "" : planned.error();
+  }
+
+  @Override
   public void noteBackup(long timeMs) {
     lastBackupMs = timeMs;
     saver.execute(() -> {

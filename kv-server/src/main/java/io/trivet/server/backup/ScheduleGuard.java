@@ -4,6 +4,7 @@ import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.FrameMark;
 import io.trivet.storage.repository.Repository;
 import io.trivet.storage.repository.RepositoryException;
+import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,9 @@ final class ScheduleGuard {
     /// The end of its WAL.
     Position position();
 
+    /// Whether it started on restored data. Unlike [#restore], this does not wait for the archive.
+    boolean isRestored();
+
     /// Where its data comes from.
     Restore restore();
 
@@ -66,10 +70,19 @@ final class ScheduleGuard {
   }
 
   private final Member member;
+  private final Clock clock;
   private String acceptedId = "";
+  private boolean hasUnrecordedRestore;
 
-  ScheduleGuard(Member member) {
+  ScheduleGuard(Member member, Clock clock) {
     this.member = member;
+    this.clock = clock;
+    this.hasUnrecordedRestore = member.isRestored();
+  }
+
+  /// Whether a standby has to [#follow] the repository.
+  boolean mustFollow() {
+    return hasUnrecordedRestore || member.restore() == Restore.UNCONFIRMED;
   }
 
   /// Checks that a primary may add to a repository and prune it.
@@ -83,6 +96,7 @@ final class ScheduleGuard {
     }
     Restore restore = member.restore();
     if (restore == Restore.REPLACES_ORIGINAL) {
+      recordRestore(repository);
       releaseHolds(repository);
     } else if (restore == Restore.UNCONFIRMED) {
       throw hold(repository, newest, "this data was restored, and its original may still run");
@@ -104,7 +118,7 @@ final class ScheduleGuard {
 
   /// The schedule has taken a backup.
   void backedUp(Repository repository, BackupManifest backup) throws IOException {
-    accept(backup);
+    accept(repository, backup);
     releaseHolds(repository);
   }
 
@@ -120,7 +134,7 @@ final class ScheduleGuard {
         if (backup.timeMs() != member.lastBackupMs()) {
           return backup;
         }
-        accept(backup);
+        accept(repository, backup);
         return null;
       } catch (RepositoryException _) {
         // A corrupt manifest must not suspend the schedule; pruning reports it.
@@ -129,11 +143,19 @@ final class ScheduleGuard {
     return null;
   }
 
-  private void accept(BackupManifest backup) throws IOException {
+  private void accept(Repository repository, BackupManifest backup) throws IOException {
+    recordRestore(repository);
     if (member.restore() == Restore.UNCONFIRMED) {
       member.confirmRestore();
     }
     acceptedId = backup.id();
+  }
+
+  private void recordRestore(Repository repository) throws IOException {
+    if (hasUnrecordedRestore) {
+      RestoreRetention.begin(repository.store(), clock.wallMs());
+      hasUnrecordedRestore = false;
+    }
   }
 
   private static IOException hold(Repository repository, BackupManifest newest, String why)

@@ -56,6 +56,11 @@ final class ScheduledMember implements ScheduleGuard.Member {
   }
 
   @Override
+  public boolean isRestored() {
+    return isRestored;
+  }
+
+  @Override
   public Restore restore() {
     if (archiver == null) {
       return isRestored ? Restore.UNCONFIRMED : Restore.NONE;

@@ -35,7 +35,7 @@ public final class BackupOptions {
           .byDefault(0)
           .means(
               "Backups to keep when pruning after each automatic backup; 0 keeps all. Those younger"
-                  + " than this many times backup-every are kept too.");
+                  + " than this many times backup-every are kept too, and for 7 days those from before a restore.");
   public static final Option<String> BACKUP_USER =
       text("backup-user")
           .byDefault("")

@@ -81,9 +81,22 @@ public final class Loopback {
             DirectiveText.unicode(config.get(BackupOptions.BACKUP_USER)),
             file == null ? config.get(SecurityOptions.REQUIREPASS) : SecretFiles.password(file),
             config.get(SecurityOptions.RENAME_COMMAND));
-    return ServiceLoader.load(BackupClient.class)
-        .findFirst()
-        .orElseThrow(() -> new IOException("kv-cli is not on the class path"))
-        .take(source, store);
+    try {
+      return ServiceLoader.load(BackupClient.class)
+          .findFirst()
+          .orElseThrow(() -> new IOException("kv-cli is not on the class path"))
+          .take(source, store);
+    } catch (IOException e) {
+      if (!String.valueOf(e.getMessage()).contains("WRONGPASS")) {
+        throw e;
+      }
+      throw new IOException(e.getMessage() + " " + loginRemedy(source.user(), file), e);
+    }
+  }
+
+  private static String loginRemedy(String user, @Nullable Path passwordFile) {
+    return user.isEmpty() && passwordFile == null
+        ? "The schedule logs in with this node's requirepass: restart the node with the current password"
+        : "Check backup-user and backup-password-file";
   }
 }

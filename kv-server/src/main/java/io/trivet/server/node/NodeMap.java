@@ -182,9 +182,9 @@ final class NodeMap implements AutoCloseable {
       return "it asks its former peers and its cluster-seeds; start another node of its cluster";
     }
     return ClusterOptions.seeds(config).isEmpty()
-        ? "make a cluster with kv cluster create, or join one with kv cluster add-node"
-        : "it asks its cluster-seeds; make a new cluster with kv cluster create, or join one"
-            + " with kv cluster add-node";
+        ? "make a cluster with kv cluster create or kv cluster restore, or join one with kv cluster add-node"
+        : "it asks its cluster-seeds; make a new cluster with kv cluster create or kv cluster restore,"
+            + " or join one with kv cluster add-node";
   }
 
   /// The settings that this node would have a new map carry, by name.

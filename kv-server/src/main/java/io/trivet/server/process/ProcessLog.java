@@ -45,6 +45,7 @@ public final class ProcessLog {
       List.of(
           "Fail to add a replicator",
           "Fail to add a learner replicator",
+          "Node {} start the replicator failed",
           "Node {} start the learner replicator failed",
           "Fail to run ConfigurationChangeDone");
 

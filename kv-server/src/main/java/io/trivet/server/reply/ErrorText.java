@@ -135,7 +135,8 @@ public enum ErrorText {
   INVALID_SLOT_OR_COUNT("ERR Invalid slot or number of keys"),
   UNKNOWN_NODE("ERR Unknown node %s"),
   NOT_A_MASTER("ERR The specified node is not a master"),
-  NO_MAP("ERR the node is in no cluster yet: make one with kv cluster create"),
+  NO_MAP(
+      "ERR the node is in no cluster yet: make one with kv cluster create, or from a backup with kv cluster restore"),
   MAP_DECIDES(
       "ERR %s is not served: use kv cluster create, add-node, remove-node, rebalance or reshard"),
   QUORUM_NOT_REBUILT("ERR the quorum is not rebuilt: %s"),

@@ -43,6 +43,11 @@ public interface BackupControl {
         }
 
         @Override
+        public String scheduleError() {
+          return "";
+        }
+
+        @Override
         public String dataName() {
           return "";
         }
@@ -154,6 +159,9 @@ public interface BackupControl {
 
   /// The time of the last backup that this member knows of; 0 if there is none.
   long lastBackupMs();
+
+  /// Why this member's scheduled backups or prunes are failing, in one line; else empty.
+  String scheduleError();
 
   /// Tells this member's data from that of others; a restart and a restore keep it.
   String dataName();

@@ -151,6 +151,57 @@ final class BackupScheduleTest {
     assertThat(attemptsIn(60)).isOne();
   }
 
+  @ParameterizedTest
+  @CsvSource({"REPLACES_ORIGINAL, true", "UNCONFIRMED, true", "UNCONFIRMED, false"})
+  void backupsFromBeforeARestoreStayForAWeekAcrossFailovers(Restore restore, boolean isPrimary)
+      throws IOException {
+    assertThat(attemptsIn(180)).isEqualTo(3);
+    List<String> before = List.copyOf(repository.timesMs().keySet());
+    member.lastBackupMs = 0;
+    member.restore = restore;
+    member.isActive = isPrimary;
+    schedule = schedule(3);
+    if (restore == Restore.UNCONFIRMED) {
+      schedule.tick();
+      assertThat(repository.store().list("restores")).as("of a trial").isEmpty();
+      backUp();
+    }
+    schedule.tick();
+
+    member.restore = Restore.NONE;
+    member.isActive = true;
+    schedule = schedule(3);
+    clock.advanceMs((7 * 24 - 10) * 60 * MINUTE_MS);
+    assertThat(attemptsIn(600)).isEqualTo(10);
+    assertThat(repository.timesMs().keySet()).containsAll(before).hasSize(6);
+    assertThat(attemptsIn(120)).isEqualTo(2);
+    assertThat(repository.backups()).hasSize(3);
+    assertThat(repository.store().list("restores")).isEmpty();
+  }
+
+  @Test
+  void leftoverLockFailsPruningOnlyIfItPersists() throws IOException {
+    for (int hour = 0; hour < 3; hour++) {
+      assertThat(schedule.failures()).isZero();
+      var _ = RepositoryLock.take(repository.store(), RepositoryLock.Purpose.BACKUP, clock, random);
+      assertThat(attemptsIn(60)).isOne();
+    }
+    assertThat(schedule.error()).startsWith("cannot prune: a backup is running");
+    assertThat(attemptsIn(60)).isOne();
+    assertThat(schedule.error()).isEmpty();
+    assertThat(repository.backups()).hasSize(3);
+  }
+
+  @Test
+  void errorLastsUntilABackupSucceeds() {
+    isFailing = true;
+    assertThat(attemptsIn(1)).isOne();
+    assertThat(schedule.error()).isEqualTo("no primary");
+    isFailing = false;
+    assertThat(attemptsIn(1)).isOne();
+    assertThat(schedule.error()).isEmpty();
+  }
+
   @Test
   void promotedReplacementContinuesTheSchedule() throws IOException {
     commit(clock.wallMs());
@@ -250,6 +301,11 @@ final class BackupScheduleTest {
     @Override
     public Position position() {
       return position;
+    }
+
+    @Override
+    public boolean isRestored() {
+      return restore != Restore.NONE;
     }
 
     @Override

@@ -22,6 +22,7 @@ final class ProcessLogTest {
     node.error("Fail to add a replicator, peer={}.", "127.0.0.1:17002::1");
     node.error("Fail to add a learner replicator, peer={}.", "127.0.0.1:17003:5:1");
     node.error("Node {} start the learner replicator failed, peer={}.", "<g>", "127.0.0.1:17003");
+    node.error("Node {} start the replicator failed, peer={}.", "<g>", "127.0.0.1:17003");
     node.error("Fail to run ConfigurationChangeDone, status: {}.", "Leader stepped down");
     Logger timer = context.getLogger("com.alipay.sofa.jraft.util.RepeatedTimer");
     timer.error("Run timer failed.", new IllegalStateException("Client service is uninitialized."));

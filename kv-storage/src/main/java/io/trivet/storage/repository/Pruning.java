@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 
 /// What a prune has deleted: old backups, and the chunks and log that no other needs.
 ///
@@ -25,12 +26,23 @@ public record Pruning(List<BackupManifest> backups, int chunks, long logBytes) {
   public static Pruning run(
       Repository repository, RepositoryLock lock, int keep, long keepFromMs, Set<String> dropped)
       throws IOException {
+    return run(repository, lock, keep, timeMs -> timeMs >= keepFromMs, dropped);
+  }
+
+  /// The same, keeping the backups whose time in milliseconds passes `keepsTime`.
+  public static Pruning run(
+      Repository repository,
+      RepositoryLock lock,
+      int keep,
+      LongPredicate keepsTime,
+      Set<String> dropped)
+      throws IOException {
     List<BackupManifest> old = new ArrayList<>();
     List<BackupManifest> kept = new ArrayList<>();
     Map<String, Integer> seen = new HashMap<>();
     for (BackupManifest backup : repository.someBackups().reversed()) {
       boolean isAmongNewest = seen.merge(backup.origin(), 1, Integer::sum) <= Math.max(1, keep);
-      boolean isWanted = isAmongNewest || backup.timeMs() >= keepFromMs;
+      boolean isWanted = isAmongNewest || keepsTime.test(backup.timeMs());
       (isWanted && !dropped.contains(backup.origin()) ? kept : old).addFirst(backup);
     }
     if (kept.isEmpty() || !seen.keySet().containsAll(dropped)) {

@@ -173,6 +173,7 @@ final class InfoMemory {
     BackupControl.Archive archive = backups.archive();
     text.field("trivet_backup_last_time", TimeUnit.MILLISECONDS.toSeconds(backups.lastBackupMs()));
     text.flag("trivet_backup_in_progress", backups.copies() > 0);
+    text.field("trivet_backup_last_error", backups.scheduleError());
     text.field("trivet_archive_status", archive.status().name().toLowerCase(Locale.ROOT));
     text.field("trivet_archive_sequence", archive.sequence());
     text.field("trivet_archive_lag_seconds", TimeUnit.MILLISECONDS.toSeconds(archive.lagMs()));

@@ -4,6 +4,7 @@ import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.group.ResumeWait;
+import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupMember;
@@ -157,6 +158,9 @@ final class InfoReplication {
         config.get(GroupOptions.WRITE_POLICY).name().toLowerCase(Locale.ROOT).replace('_', '-'));
     text.field("min_in_sync", config.get(GroupOptions.MIN_IN_SYNC));
     text.field("committed_sequence", group.log().committed());
+    if (group.role() == Role.STANDBY) {
+      text.flag("auto_failover", ClusterOptions.failsOver(config));
+    }
     standbys(text, group);
     PrimaryChange change = group.lastChange();
     if (change != null) {

@@ -163,7 +163,7 @@ final class ReplicationFactsTest {
             "replica_announced:1",
             "connected_slaves:0",
             "master_failover_state:no-failover")
-        .contains("member_role:standby", "lease_ms:0");
+        .contains("member_role:standby", "lease_ms:0", "auto_failover:1");
     node.group().link(new Link(LinkState.COPYING, 2_500, 9_000, 400, 100, Lag.UNKNOWN));
     assertThat(info("replication"))
         .contains(
