@@ -43,8 +43,8 @@ public final class AutoJoinClient implements JoinClient {
       if (!founder.mayBootstrap()) {
         throw new IOException(
             founder.node().id()
-                + " lacks cluster-nodes, knows of an earlier cluster or has not found its backup-to empty yet."
-                + " For a new cluster, it needs cluster-nodes and an empty dir");
+                + " may still be checking that its backup-to is empty. If this persists, see its log:"
+                + " it lacks cluster-nodes, cannot read backup-to or knows of an earlier cluster");
       }
     }
     NodeId first =

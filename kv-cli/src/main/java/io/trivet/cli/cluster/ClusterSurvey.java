@@ -39,7 +39,7 @@ public record ClusterSurvey(
   /// Ends the problem of a node that has no map.
   static final String NO_MAP =
       " has lost its data and has no cluster map. If shards are down, run kv cluster recover."
-          + " Otherwise check its log and cluster-seeds, or repeat kv cluster create";
+          + " Otherwise check its log and cluster-seeds, or repeat kv cluster create or restore";
 
   public ClusterSurvey {
     nodes = List.copyOf(nodes);
@@ -237,6 +237,7 @@ public record ClusterSurvey(
               + answeringNode());
     }
     notes.addAll(problems());
+    shards.forEach(shard -> notes.add(shard.failoverWarning()));
     for (int i = 0; i < nodes.size(); i++) {
       if (!nodes.get(i).problem().isEmpty()) {
         notes.add("%s: %s".formatted(map.nodes().get(i).id(), nodes.get(i).problem()));

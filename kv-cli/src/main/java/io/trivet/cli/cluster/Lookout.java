@@ -68,7 +68,8 @@ public final class Lookout {
         }
         problem =
             port.address()
-                + " is not in a cluster yet: run kv cluster create. If it has lost its disk, name a node that has kept its disk";
+                + " is not in a cluster yet: run kv cluster create for a new, empty cluster, or kv cluster restore instead if all disks were lost."
+                + " If another node has kept its disk, name that node";
       } catch (IOException e) {
         problem = String.valueOf(e.getMessage());
       }

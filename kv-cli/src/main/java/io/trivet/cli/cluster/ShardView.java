@@ -112,6 +112,18 @@ public record ShardView(MapShard shard, GroupSurvey group) {
             .orElse(null);
   }
 
+  /// Says that all standbys refuse promotion, and what to do; else empty.
+  String failoverWarning() {
+    List<MemberView> standbys = standbys();
+    if (standbys.isEmpty()
+        || !standbys.stream().allMatch(copy -> copy.field("auto_failover").equals("0"))) {
+      return "";
+    }
+    List<String> ids = standbys.stream().map(copy -> copy.member().id()).toList();
+    return "shard %d has no automatic failover: replica-priority 0 or cluster-replica-no-failover yes is set on %s. Change that, or run kv cluster rebalance"
+        .formatted(shard.number(), String.join(", ", ids));
+  }
+
   /// For `kv cluster status --json`.
   JsonObject json() {
     return new JsonObject()

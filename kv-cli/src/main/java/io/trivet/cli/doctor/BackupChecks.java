@@ -13,8 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The last backup and the archive of the log, as the nodes that run tell of them.
 final class BackupChecks {
-  /// A daily one that took a little longer is not late.
-  private static final long LATE_SECONDS = Duration.ofHours(26).toSeconds();
+  /// The interval that is assumed without `backup-every`.
+  private static final long DAY_SECONDS = Duration.ofDays(1).toSeconds();
+
+  /// A backup may take one more interval, within these bounds, before it is late.
+  private static final long MIN_GRACE_SECONDS = Duration.ofMinutes(10).toSeconds();
+
+  private static final long MAX_GRACE_SECONDS = Duration.ofHours(2).toSeconds();
 
   private BackupChecks() {}
 
@@ -35,13 +40,18 @@ final class BackupChecks {
   static List<Finding> of(List<Patient> nodes, long nowSeconds) {
     List<Finding> found = new ArrayList<>();
     double last = lastSeconds(nodes);
-    String cure = "Run kv backup, and schedule it with backup-every.";
+    long everySeconds = nodes.stream().mapToLong(BackupChecks::everySeconds).max().orElse(0);
+    String cure =
+        everySeconds == 0
+            ? "Run kv backup, and schedule it with backup-every."
+            : "One is due every %d s. Unless it is running, check backup-every and the log on the primary (of shard 1 in a cluster)."
+                .formatted(everySeconds);
     if (last == 0
         && nodes.stream()
             .anyMatch(
                 node -> !node.isVolatile() && node.metrics().sum("trivet_keyspace_keys") > 0)) {
       found.add(Finding.warning("backup", "there are keys, but no backup is known", cure));
-    } else if (last > 0 && nowSeconds - last > LATE_SECONDS) {
+    } else if (last > 0 && nowSeconds - last > lateSeconds(everySeconds)) {
       found.add(
           Finding.warning(
               "backup", "the last one is %s old".formatted(Amounts.time(nowSeconds - last)), cure));
@@ -67,13 +77,23 @@ final class BackupChecks {
     return found;
   }
 
+  private static long everySeconds(Patient node) {
+    double seconds = Patient.number(node.setting("backup-every"));
+    return seconds > 0 ? (long) seconds : 0;
+  }
+
+  private static long lateSeconds(long everySeconds) {
+    long interval = everySeconds == 0 ? DAY_SECONDS : everySeconds;
+    return interval + Math.clamp(interval, MIN_GRACE_SECONDS, MAX_GRACE_SECONDS);
+  }
+
   private static boolean isBroken(Patient node, Map<String, Double> backups) {
     return node.metrics().all().stream()
         .filter(sample -> sample.name().equals("trivet_archive_last_break_timestamp_seconds"))
         .anyMatch(sample -> sample.value() > backups.getOrDefault(sample.labels(), 0.0));
   }
 
-  /// The members whose last turn at the archive has failed.
+  /// The members whose archiving or backup schedule is failing.
   ///
   /// @param view null for a single node
   static List<Finding> ofFailures(List<Patient> nodes, @Nullable Overview view) {
@@ -88,6 +108,22 @@ final class BackupChecks {
   }
 
   private static Stream<Finding> failure(String node, String what, UnaryOperator<String> info) {
+    return Stream.concat(archiveFailure(node, what, info), scheduleFailure(node, info));
+  }
+
+  private static Stream<Finding> scheduleFailure(String node, UnaryOperator<String> info) {
+    String why = info.apply("trivet_backup_last_error");
+    return why.isEmpty()
+        ? Stream.of()
+        : Stream.of(
+            Finding.warning(
+                "backup",
+                "the schedule fails on %s: %s".formatted(node, why),
+                "Remove the cause; the schedule retries automatically."));
+  }
+
+  private static Stream<Finding> archiveFailure(
+      String node, String what, UnaryOperator<String> info) {
     if (!info.apply("trivet_archive_status").equals("err")) {
       return Stream.of();
     }

@@ -48,7 +48,7 @@ record Checkup(
   List<Finding> findings() {
     return Stream.of(
             nodes.stream().flatMap(node -> node.found().stream()).toList(),
-            view == null ? List.<Finding>of() : GroupChecks.of(view),
+            view == null ? List.<Finding>of() : GroupChecks.of(view, nodes),
             activity == null ? List.<Finding>of() : ActivityChecks.of(activity),
             nodes.stream().flatMap(node -> NodeChecks.of(node).stream()).toList(),
             TransactionChecks.of(nodes),

@@ -26,13 +26,17 @@ final class GroupChecks {
   /// Nodes with too many primaries: each is told of one shard to hand over.
   private final Set<String> burdened = new TreeSet<>();
 
-  private GroupChecks(Overview view) {
+  /// Nodes that refuse promotion, which a rebalance avoids.
+  private final List<String> unpromotable;
+
+  private GroupChecks(Overview view, List<Patient> nodes) {
+    this.unpromotable = nodes.stream().filter(Patient::refusesPromotion).map(Patient::id).toList();
     this.view = view;
     this.up = view.nodes().stream().filter(NodeView::isUp).toList();
   }
 
-  static List<Finding> of(Overview view) {
-    GroupChecks checks = new GroupChecks(view);
+  static List<Finding> of(Overview view, List<Patient> nodes) {
+    GroupChecks checks = new GroupChecks(view, nodes);
     checks.versions();
     checks.nodes();
     checks.keepers();
@@ -145,7 +149,11 @@ final class GroupChecks {
     boolean hasMoreToGive = view.nodes().stream().anyMatch(node -> copiesOn(node) > 1);
     boolean isChanging = view.parts().stream().anyMatch(Overview.Part::isChanging);
     for (NodeView node : up) {
-      if (hasMoreToGive && !isChanging && canRebalance() && copiesOn(node) == 0) {
+      if (hasMoreToGive
+          && !isChanging
+          && canRebalance()
+          && copiesOn(node) == 0
+          && !unpromotable.contains(node.id())) {
         found.add(
             Finding.warning(
                 "placement",
@@ -216,6 +224,7 @@ final class GroupChecks {
                   .formatted(part.name(), count > 1 ? count + " copies" : "one copy", id),
               "Do not stop %s. Start %s, or wait while it catches up.".formatted(primaryId, id)));
     } else if (view.ledBy(primaryId).size() > view.ledBy(id).size() + 1
+        && !unpromotable.contains(id)
         && burdened.add(primaryId)) {
       found.add(
           Finding.warning(

@@ -50,6 +50,12 @@ record Patient(
     return setting("cluster-enabled").equals("yes") || !setting("group-member").isEmpty();
   }
 
+  /// Whether its standbys do not replace a failed primary.
+  boolean refusesPromotion() {
+    return setting("replica-priority").equals("0")
+        || setting("cluster-replica-no-failover").equals("yes");
+  }
+
   /// Until the first of its certificates ends.
   double certificateSeconds() {
     return DoubleStream.of(

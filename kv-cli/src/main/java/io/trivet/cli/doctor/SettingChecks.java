@@ -33,6 +33,7 @@ final class SettingChecks {
                   "tls-port",
                   "maxmemory",
                   "disk-reserve-size",
+                  "backup-every",
                   "replica-priority",
                   "cluster-replica-no-failover"))
           .toList();
@@ -53,10 +54,19 @@ final class SettingChecks {
                 .map(node ->
                     node.id() + " " + (node.setting(name).isEmpty() ? "\"\"" : node.setting(name)))
                 .collect(Collectors.joining(", "));
-        found.add(warning(name + " differs: " + values, "Use the same value on all nodes."));
+        found.add(warning(name + " differs: " + values, driftRemedy(name, known.getFirst())));
       }
     }
     return found;
+  }
+
+  private static String driftRemedy(String name, Patient node) {
+    if (!ConfiguredNode.clusterWideDirectives().contains(name)) {
+      return "Put the same value in every node's configuration file, and restart the changed nodes.";
+    }
+    return node.setting("cluster-enabled").equals("yes")
+        ? "Run CONFIG SET %s VALUE on any node port, which sets it on all nodes.".formatted(name)
+        : "Run CONFIG SET %s VALUE and CONFIG REWRITE on each member.".formatted(name);
   }
 
   /// Of what a group has decided, or a file wants it to.

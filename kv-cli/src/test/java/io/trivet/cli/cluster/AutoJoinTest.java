@@ -54,7 +54,7 @@ final class AutoJoinTest {
     cluster.start(3, directive(), "requirepass other");
     assertNoCreation("requires a password");
     cluster.start(3);
-    assertNoCreation("n3 lacks cluster-nodes");
+    assertNoCreation("n3 may still be checking");
     Path leftover = Files.createDirectories(cluster.directory(3).resolve("shard-1"));
     start(3);
     assertNoCreation("knows of an earlier cluster");
@@ -156,6 +156,28 @@ final class AutoJoinTest {
     assertThat(Polling.await(() -> Founder.map(port(4)), Objects::nonNull, 3_000)).isNull();
     awaitCopyOnFourthNode();
     assertThat(cluster.directory(4).resolve("set-aside-node-1/map.copy")).exists();
+    assertKeys();
+  }
+
+  @Tag("servers")
+  @Test
+  void nodeThatRefusesPromotionJoinsWithoutBecomingAnOnlyStandby() throws IOException {
+    createWithKeys();
+    size = 4;
+    cluster.start(4, directive(), "shutdown-timeout 0", "replica-priority 0");
+    NodeId fourth = new NodeId("n4");
+    await(() -> map(1).node(fourth) != null);
+    assertThat(Polling.await(() -> map(1).shardsOf(fourth), its -> !its.isEmpty(), 5_000))
+        .isEmpty();
+    awaitWhole();
+    assertKeys();
+
+    assertThat(port(2).call(10_000, "CONFIG", "SET", "replica-priority", "0").text())
+        .isEqualTo("OK");
+    assertThat(Lookout.through(port(1)).look().picture()).contains("no automatic failover");
+    await(() ->
+        kv("rebalance", port(1).address().toString(), "--yes") == 0
+            && !Lookout.through(port(1)).look().picture().contains("no automatic failover"));
     assertKeys();
   }
 

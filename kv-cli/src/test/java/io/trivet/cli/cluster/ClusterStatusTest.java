@@ -48,6 +48,17 @@ final class ClusterStatusTest {
   }
 
   @Test
+  void shardWithoutAPromotableStandbyIsNamedButHealthy() throws IOException {
+    try (FakeCluster cluster = new FakeCluster()) {
+      cluster.report(3, 2, "auto_failover:0");
+      assertThat(status(cluster.address(1))).isZero();
+      assertThat(printed.toString())
+          .containsOnlyOnce("no automatic failover")
+          .containsPattern("shard 2 has no automatic failover: .* on n3");
+    }
+  }
+
+  @Test
   void corruptCopyFailsTheStatusOfClusterAndGroup() throws IOException {
     try (FakeCluster cluster = new FakeCluster()) {
       cluster.corrupt(2, 2);
@@ -111,7 +122,8 @@ final class ClusterStatusTest {
     try (FakeNode waiting = new FakeNode("n1 *:7000 *:17000")) {
       assertThat(status(waiting.address())).isEqualTo(1);
       assertThat(printed.toString())
-          .contains(waiting.address() + " is not in a cluster yet: run kv cluster create");
+          .contains(waiting.address() + " is not in a cluster yet: run kv cluster create")
+          .contains("kv cluster restore");
     }
   }
 

@@ -170,6 +170,8 @@ final class CheckupTest {
           node    | cluster_votes                           | map,1,2,3   | 1,3     | PROBLEM  placement: n1 has no vote in shard 2, the map
           metric  | trivet_archive_lag_seconds{shard="1"}       | 300     | 301     | PROBLEM  backup: n1 has not archived its WAL for 5 min
           metric  | trivet_archive_last_break_timestamp_seconds{shard="1"} | 1.7999927E9 | 1.7999929E9 | PROBLEM  backup: n1 has started a new timeline
+          primary | trivet_backup_last_error                    | ''      | full    | warning  backup: the schedule fails on n1: full
+          setting | backup-every                                | 3600    | 3599    | warning  backup: the last one is 2 h old
           primary | trivet_archive_status                       | ok      | err     | warning  backup: n1 fails to archive shard 1
           metric  | trivet_backup_last_success_timestamp_seconds{shard="1"} | 1.7999064E9 | 1.7999063E9 | warning  backup: the last one is 26 h old
           metric  | trivet_backup_last_success_timestamp_seconds{shard="1"} | 1.8E9       | 0.0         | warning  backup: there are keys, but no backup is known
@@ -266,6 +268,31 @@ final class CheckupTest {
     expectOnly("PROBLEM  placement: shard 1 has 2 copies: the copy on n3 is not in sync");
     cluster.copies(1);
     expectOnly("warning  placement: no standby is configured for shard 1, shard 2, shard 3");
+  }
+
+  @Test
+  void weeklyScheduleIsLateOnlyAfterAWeek() {
+    settings.put("backup-every", "604800");
+    change("metric", BACKUP, Long.toString(NOW - 604_800));
+    expectSilence();
+    change("metric", BACKUP, Long.toString(NOW - 700_000));
+    assertThat(checkup().page()).contains("due every 604800 s").doesNotContain("schedule it");
+  }
+
+  @Test
+  void driftNamesItsRemedy() {
+    settings.put("maxmemory-policy", "allkeys-lru");
+    settings.put("group-promise-ms", "600");
+    assertThat(checkup().page())
+        .contains(
+            "CONFIG SET maxmemory-policy VALUE on any node port", "restart the changed nodes");
+  }
+
+  @Test
+  void nodeThatRefusesPromotionIsOfferedNoPrimary() {
+    cluster.serve(1, "n2", "n1");
+    settings.put("replica-priority", "0");
+    expectOnly("warning  settings: n1 has replica-priority 0");
   }
 
   @Test
