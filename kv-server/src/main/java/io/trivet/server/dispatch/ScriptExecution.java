@@ -157,7 +157,9 @@ final class ScriptExecution {
 
   /// Whether a request that a pause holds by the flags of its command may run all the same.
   boolean passesPause(Session session, CommandSpec spec, Request request, long nowMs) {
-    return services.clientPause().letsReadsPass() && onlyReads(session, spec, request, nowMs);
+    return spec.handler() != FlowHandler.WATCH
+        && services.clientPause().letsReadsPass()
+        && onlyReads(session, spec, request, nowMs);
   }
 
   /// Whether a request neither writes nor publishes, going by the flags of the scripts that it

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -151,7 +152,7 @@ final class ColocateTest {
     }
   }
 
-  @Test
+  @RepeatedTest(2)
   void shortWatchesCommitWhileARuleMovesTheirKeys() throws Exception {
     create(2);
     try (RedisTalk watcher = cluster.node(2).talk();
