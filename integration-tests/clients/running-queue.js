@@ -13,7 +13,9 @@ let isProducing = true;
 
 // Connections break whenever a node restarts.
 const ignore = () => {};
-const options = port => ({connection: {host: '127.0.0.1', port: Number(port), password, retryStrategy: () => 500}});
+// With a limit on retries, a worker would fail its job during a slow restart.
+const retries = {retryStrategy: () => 500, maxRetriesPerRequest: null};
+const options = port => ({connection: {host: '127.0.0.1', port: Number(port), password, ...retries}});
 
 async function produce(queue) {
   while (isProducing) {
