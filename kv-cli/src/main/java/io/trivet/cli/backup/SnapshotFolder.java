@@ -1,6 +1,5 @@
 package io.trivet.cli.backup;
 
-import io.trivet.cli.node.AtExit;
 import io.trivet.server.PreparedDrafts;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.draft.CommittedDraft;
@@ -18,18 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// A folder for what a command needs meanwhile, with the snapshots that are open in it. Only its
-/// owner may look into it, and it is deleted at the end, also after Ctrl-C or SIGTERM.
+/// A [Scratch] directory with the snapshots that are open in it.
 ///
-/// Threads: one; the hook is a thread of the JVM.
+/// Threads: one.
 public final class SnapshotFolder implements AutoCloseable {
-
-  /// The command goes on making files while the hook deletes them.
-  private static final int ATTEMPTS_AT_EXIT = 5;
-
-  private final Path path;
+  private final Scratch scratch;
   private final List<Snapshot> snapshots = new ArrayList<>();
-  private final AtExit atExit;
   private int names;
 
   /// Makes one in `parent`.
@@ -37,13 +30,12 @@ public final class SnapshotFolder implements AutoCloseable {
     if (!Files.isDirectory(parent)) {
       throw new IOException(parent + " is not a directory");
     }
-    path = Files.createTempDirectory(parent, ".kv-scratch-");
-    atExit = new AtExit(this::deleteAtExit);
+    scratch = Scratch.in(parent);
   }
 
   /// A place in it at which nothing is yet.
   public Path next() {
-    return path.resolve(Integer.toString(names++));
+    return scratch.path().resolve(Integer.toString(names++));
   }
 
   /// The snapshot is closed with this.
@@ -115,17 +107,6 @@ public final class SnapshotFolder implements AutoCloseable {
     for (Snapshot snapshot : snapshots) {
       snapshot.close();
     }
-    RealDisk.deleteAt(path);
-    atExit.close();
-  }
-
-  private void deleteAtExit() {
-    for (int attempt = 0; attempt < ATTEMPTS_AT_EXIT && Files.exists(path); attempt++) {
-      try {
-        RealDisk.deleteAt(path);
-      } catch (IOException _) {
-        // A file has come or gone meanwhile.
-      }
-    }
+    scratch.close();
   }
 }

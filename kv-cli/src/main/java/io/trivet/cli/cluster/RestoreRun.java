@@ -6,7 +6,6 @@ import io.trivet.cli.backup.Scratch;
 import io.trivet.cli.backup.ScratchOptions;
 import io.trivet.cli.backup.Unpacking;
 import io.trivet.cli.node.Amounts;
-import io.trivet.cli.node.AtExit;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.SideBySide;
 import io.trivet.raft.NodeId;
@@ -168,8 +167,7 @@ record RestoreRun(Founding founding, @Nullable RestorePlan plan) {
     progress.accept(
         "unpacking a checkpoint of %s and its WAL"
             .formatted(Amounts.bytes((double) shard.image().totalBytes())));
-    try (Scratch directory = scratch.make();
-        AtExit _ = new AtExit(directory::close)) {
+    try (Scratch directory = scratch.make()) {
       Unpacking unpacked = Unpacking.unpack(shard, directory.path());
       target.upload(shard.number(), directory.path(), new SystemClock(), progress);
       progress.accept("uploaded " + unpacked.describe());
