@@ -9,6 +9,7 @@ import io.trivet.it.group.Patience;
 import io.trivet.it.process.Folder;
 import io.trivet.server.BackupPlace;
 import io.trivet.server.node.TestCluster;
+import io.trivet.storage.repository.ObjectStore;
 import io.trivet.storage.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,6 +63,7 @@ final class ClusterRestoreTest {
       beforeLastWrite = Instant.now();
       awaitArchive(backups);
       awaitReply(lost.port(1), "OK", "SET", "a", "latest");
+      awaitReply(lost.port(1), "OK", "CONFIG", "SET", "appendfsync", "always", "min-in-sync", "2");
       awaitArchive(backups);
     }
     Folder.empty(original.resolve("lost"));
@@ -111,8 +113,68 @@ final class ClusterRestoreTest {
     assertThat(restore().failure()).contains("not empty", "has completed this restore");
     assertThat(restore("--backup", backupId).failure()).contains("not empty");
     assertThat(call(nodes.port(4), "CLUSTER", "RESTORE-BEGIN", "1")).contains("is in a cluster");
+    awaitReply(nodes.port(4), "OK", "CONFIG", "SET", "min-in-sync", "1");
     nodes.stop(6);
     awaitReply(nodes.port(4), "newer", "GET", "a");
+  }
+
+  @Test
+  void restoredShardsStartTimelinesThatAreNeverMixedWithEarlierOnes() throws IOException {
+    String earlier = repository(place).archive().histories(2).getFirst().id();
+    for (int node = 4; node <= 6; node++) {
+      start(node, "backup-every 0");
+    }
+    String output = restore().success();
+    awaitReply(nodes.port(4), "OK", "MSET", "a", "1", "b", "2");
+    awaitArchive(place);
+
+    assertThat(repository(place).archive().histories()).hasSize(6);
+    assertThat(output).contains("Until the next backup");
+    assertThat(
+            Tool.backup("verify", place, KEY + key, "--to-latest", "--history", earlier).failure())
+        .contains("before and after a restore");
+  }
+
+  @Test
+  void writePolicyComesBackFromTheArchiveAndIsInBackups() throws IOException {
+    for (int node = 4; node <= 6; node++) {
+      start(node, "backup-every 0");
+    }
+    restore().success();
+    assertData("latest");
+    for (int node : nodes.started()) {
+      assertThat(call(nodes.port(node), "CONFIG", "GET", "appendfsync")).contains("always");
+      assertThat(call(nodes.port(node), "INFO", "replication")).contains("min_in_sync:2");
+    }
+
+    awaitReply(nodes.port(4), "OK", "CONFIG", "SET", "write-policy", "primary");
+    Tool.backup(place, KEY + key, "-a", PASSWORD, "--from", TestCluster.HOST + ":" + nodes.port(6))
+        .success();
+    assertThat(repository(place).newest().map()).contains("setting write-policy primary");
+  }
+
+  @Test
+  void gapFailsVerifyAndEachOptionThatItsErrorOffersWorks() throws IOException {
+    ObjectStore store = repository(place).store();
+    String wal = "log/" + repository(place).archive().histories(3).getFirst().id();
+    store.delete(wal + "/" + store.list(wal).getLast());
+
+    assertThat(Tool.backup("verify", place, KEY + key).failure()).contains("has a gap");
+    String error = Tool.backup("verify", place, KEY + key, "--to-latest").failure();
+    assertThat(error).contains("--to-time", "--backup").doesNotContain("--history");
+    for (String line : error.lines().filter(each -> each.startsWith("  --")).toList()) {
+      String[] option = line.strip().split(" ", -1);
+      Tool.restore(
+              place,
+              KEY + key,
+              "--dir",
+              folder.resolve(option[0]),
+              "--node",
+              "n3",
+              option[0],
+              option[1])
+          .success();
+    }
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.trivet.cli.backup;
 import io.trivet.cli.node.JsonObject;
 import io.trivet.cli.node.JsonOption;
 import io.trivet.storage.key.Slot;
+import io.trivet.storage.repository.ArchiveGap;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.RestorePlan;
 import io.trivet.storage.repository.ShardCopy;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "Restores into a scratch directory, and compares every slot with its primary's" + " digest.",
-      "Exit code 0: the backup is complete and matches. 1: it is not."
+      "Exit code 0: the backup is complete and matches. 1: it is not, or a later part of its timelines is missing."
     })
 final class BackupVerify implements Callable<Integer> {
   @Mixin private JsonOption json = new JsonOption();
@@ -52,9 +53,22 @@ final class BackupVerify implements Callable<Integer> {
                 .with("compared_slots", unpacked.comparedSlots()));
       }
     }
+    checkArchive(plan, out);
     json.print(
         new JsonObject().with("backup", BackupList.json(plan.backup())).with("shards", shards));
     return ExitCode.OK;
+  }
+
+  /// A plan that replays the archive has already read all the WAL that it needs.
+  private void checkArchive(RestorePlan plan, PrintWriter out) throws IOException {
+    for (ArchiveGap gap : moment.open(place).archive().gaps()) {
+      if (plan.histories().isEmpty() && gap.follows(plan.backup())) {
+        throw new IOException(
+            gap.describe()
+                + ". The backup is intact, but writes after the gap need a newer backup: run kv backup");
+      }
+      out.println("warning: " + gap.describe());
+    }
   }
 
   private static String finding(BackupManifest backup, Unpacking unpacked) throws IOException {

@@ -44,7 +44,7 @@ public final class Cut implements AutoCloseable {
 
   /// @param digested null if the logs of the copies are to have no digests
   static Cut take(Primaries primaries, Pace pace, @Nullable Digested digested) throws IOException {
-    Cut cut = new Cut(primaries.map());
+    Cut cut = new Cut(primaries.mapWithPolicy());
     try {
       for (Map.Entry<Integer, ClientPort> shard : primaries.ports().entrySet()) {
         cut.shards.add(new LiveShard(shard.getKey(), new BackupConnection(shard.getValue(), pace)));

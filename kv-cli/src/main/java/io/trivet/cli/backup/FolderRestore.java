@@ -10,6 +10,7 @@ import io.trivet.raft.map.RestoredShards;
 import io.trivet.server.RestoredCopy;
 import io.trivet.server.SecondCopy;
 import io.trivet.storage.member.DataDirectory;
+import io.trivet.storage.repository.Moment;
 import io.trivet.storage.repository.RestorePlan;
 import io.trivet.storage.repository.ShardCopy;
 import java.io.IOException;
@@ -75,6 +76,9 @@ final class FolderRestore {
               + map.nodes().stream()
                   .map(each -> each.id() + " " + each.peerAddress())
                   .collect(Collectors.joining(", ")));
+    }
+    if (map != null || !(plan.moment() instanceof Moment.Latest)) {
+      out.println(Restore.BACK_UP_AGAIN);
     }
   }
 

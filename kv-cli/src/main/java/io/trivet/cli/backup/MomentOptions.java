@@ -5,6 +5,7 @@ import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.LogArchive;
 import io.trivet.storage.repository.Moment;
 import io.trivet.storage.repository.Repository;
+import io.trivet.storage.repository.RepositoryException;
 import io.trivet.storage.repository.RestorePlan;
 import java.io.IOException;
 import java.time.DateTimeException;
@@ -12,7 +13,6 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -86,7 +86,20 @@ public final class MomentOptions {
   /// What makes the moment in a folder or at `s3://BUCKET/PREFIX`.
   public RestorePlan choose(String place) throws IOException {
     Moment moment = moment();
-    return plan(new Repository(key.open(place)), moment);
+    Repository repository = open(place);
+    if (!(moment instanceof Moment.Latest)) {
+      return plan(repository, moment);
+    }
+    try {
+      return plan(repository, moment);
+    } catch (RepositoryException e) {
+      throw withAlternatives(e, repository, plan(repository, new Moment.OfBackup()).backup());
+    }
+  }
+
+  /// The repository, with the key of these options.
+  Repository open(String place) throws IOException {
+    return new Repository(key.open(place));
   }
 
   /// The same for a command that does not print the plan.
@@ -105,7 +118,7 @@ public final class MomentOptions {
     if (!isDefault && !(moment() instanceof Moment.Latest)) {
       return choose(place);
     }
-    Repository repository = new Repository(key.open(place));
+    Repository repository = open(place);
     RestorePlan newest = plan(repository, new Moment.OfBackup());
     try {
       Set<String> own =
@@ -119,24 +132,14 @@ public final class MomentOptions {
           ? newest
           : plan(repository, new Moment.Latest());
     } catch (IOException e) {
-      throw new IOException(
-          FileFailure.text(e) + "\n" + alternative(repository, newest.backup()), e);
+      throw withAlternatives(e, repository, newest.backup());
     }
   }
 
-  /// The newest timelines may follow a gap, so that no backup leads to them.
-  private String alternative(Repository repository, BackupManifest newest) {
-    String withoutWal =
-        "To restore the newest backup without the archived WAL, add --backup " + newest.id();
-    try {
-      List<String> ids = repository.archive().continuationsOf(newest);
-      return ids.isEmpty() || !histories.isEmpty()
-          ? withoutWal
-          : "%s\nTo include the archived writes that follow it, add --history %s instead"
-              .formatted(withoutWal, String.join(" --history ", ids));
-    } catch (IOException unreadable) {
-      return withoutWal;
-    }
+  private static IOException withAlternatives(
+      IOException cause, Repository repository, BackupManifest newest) {
+    return new IOException(
+        FileFailure.text(cause) + "\n" + new ReachablePoints(repository, newest).describe(), cause);
   }
 
   private RestorePlan plan(Repository repository, Moment moment) throws IOException {

@@ -7,6 +7,8 @@ import io.trivet.cli.resp.Tls;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
+import io.trivet.raft.map.MapText;
+import io.trivet.raft.map.PolicySettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +65,16 @@ record Primaries(
             ? port.address()
                 + " does not know BACKUP: it is not a Trivet server, or an older release"
             : port.address() + " answers: " + answer);
+  }
+
+  /// The map with the policy of shard 1, which the node that answered may not know. Asks its
+  /// primary.
+  String mapWithPolicy() throws IOException {
+    if (map.isEmpty()) {
+      return map;
+    }
+    ClusterMap first = SlotCoverage.decode(ask(ports.sequencedValues().getFirst()).map);
+    return MapText.encode(PolicySettings.copy(first.settings(), SlotCoverage.decode(map)));
   }
 
   /// The ports of all members that may have data, standbys included; none of a single node.

@@ -33,6 +33,10 @@ import picocli.CommandLine.Spec;
       "A running target may have any number of shards."
     })
 public final class Restore implements Callable<Integer> {
+  /// The last line of a restore after which the archive starts new timelines.
+  public static final String BACK_UP_AGAIN =
+      "Until the next backup, new writes may not be restorable. Run kv backup once the data is served, unless backup-every and archive-log are set.";
+
   @Spec private @Nullable CommandSpec spec;
 
   @Parameters(paramLabel = "PLACE", description = Backup.PLACE)

@@ -50,13 +50,16 @@ final class Words {
   }
 
   static String omission(Omission omitted) {
-    return "shard %d: omitted %s of WAL from sequence %d, written at %s and later, because a transaction there needs WAL of shard %d that is not restored%s"
+    return "shard %d: omitted %s of WAL from sequence %d, written at %s and later, because %s%s"
         .formatted(
             omitted.shard(),
             size(omitted.bytes()),
             omitted.first().start(),
             Instant.ofEpochMilli(omitted.first().timeMs()),
-            omitted.neededShard(),
+            omitted.neededShard() == Omission.AFTER_RESTORE
+                ? "it may follow a restore that ended another shard's timeline"
+                : "a transaction there needs WAL of shard %d that is not restored"
+                    .formatted(omitted.neededShard()),
             omitted.children().isEmpty()
                 ? ""
                 : "; the shards %s, which were split off later, are omitted too"

@@ -2,6 +2,7 @@ package io.trivet.cli.cluster;
 
 import io.trivet.cli.backup.Backup;
 import io.trivet.cli.backup.MomentOptions;
+import io.trivet.cli.backup.Restore;
 import io.trivet.cli.backup.ScratchOptions;
 import io.trivet.cli.node.AddressOptions;
 import io.trivet.cli.node.ClientPort;
@@ -85,6 +86,7 @@ final class ClusterRestore implements Callable<Integer> {
     json.text()
         .println(
             "Cluster " + run.founding().map().clusterId() + " is restored and serves all slots.");
+    json.text().println(Restore.BACK_UP_AGAIN);
     json.print(result.with("result", "done"));
     return ExitCode.OK;
   }

@@ -61,13 +61,13 @@ class CutTest {
   void noShardIsCutBeforeAllHoldTheirWrites() throws IOException {
     take(3).close();
     assertThat(String.join(" ", answered))
-        .isEqualTo("PRIMARIES OPEN OPEN OPEN HOLD HOLD HOLD CUT CUT CUT");
+        .isEqualTo("PRIMARIES PRIMARIES OPEN OPEN OPEN HOLD HOLD HOLD CUT CUT CUT");
   }
 
   @Test
   void singleShardHoldsNoWrite() throws IOException {
     take(1).close();
-    assertThat(answered).containsExactly("PRIMARIES", "OPEN", "CUT");
+    assertThat(answered).containsExactly("PRIMARIES", "PRIMARIES", "OPEN", "CUT");
   }
 
   @Test

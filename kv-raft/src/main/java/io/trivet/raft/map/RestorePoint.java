@@ -10,12 +10,14 @@ import java.util.UUID;
 ///
 /// ```
 /// setting restore-point DIGEST
+/// setting restore-timelines DIGEST
 /// ```
 ///
 /// Nodes with different values refuse each other's connections and maps, because together they
 /// could have half a transaction. Persistent: never change, never reuse.
 public final class RestorePoint {
   private static final String SETTING = "restore-point";
+  private static final String TIMELINES = "restore-timelines";
 
   private RestorePoint() {}
 
@@ -33,7 +35,16 @@ public final class RestorePoint {
       return map;
     }
     String digest = UUID.nameUUIDFromBytes(text.getBytes(US_ASCII)).toString();
-    return new MapEdit(map, map.version()).setting(SETTING, digest).build();
+    return new MapEdit(map, map.version())
+        .setting(SETTING, digest)
+        .setting(TIMELINES, digest)
+        .build();
+  }
+
+  /// The label of the timelines that the cluster archives (ADR 0176). Empty after a restore by an
+  /// earlier release, so that an upgrade continues the unlabelled timelines.
+  public static String timelineLabel(ClusterMap map) {
+    return map.settings().getOrDefault(TIMELINES, "");
   }
 
   /// One word; empty if the map has no such record.

@@ -1,5 +1,8 @@
 package io.trivet.server.backup;
 
+import io.trivet.raft.map.MalformedMapException;
+import io.trivet.raft.map.MapText;
+import io.trivet.raft.map.RestorePoint;
 import io.trivet.server.view.BackupControl;
 import io.trivet.storage.Interlude;
 import io.trivet.storage.disk.FileFailure;
@@ -13,6 +16,7 @@ import io.trivet.storage.repository.FrameMark;
 import io.trivet.storage.repository.History;
 import io.trivet.storage.repository.LogArchive;
 import io.trivet.storage.repository.ObjectStore;
+import io.trivet.storage.repository.Repository;
 import io.trivet.storage.repository.RepositoryException;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
@@ -62,6 +66,7 @@ final class Archiver {
   ///
   /// @param before what the archive had of it; null if it is new
   /// @param splits all that it records so far
+  /// @param restore see [History#restore]
   /// @param isBreak whether it is new although the shard has had another
   private record Stint(
       LogArchive archive,
@@ -71,6 +76,7 @@ final class Archiver {
       LogTap tap,
       @Nullable History before,
       List<ArchivedSplit> splits,
+      String restore,
       boolean isBreak) {}
 
   private final Place place;
@@ -78,6 +84,7 @@ final class Archiver {
   private final Primacy primacy;
   private final ArchiveClaim claim;
   private final GroupLog log;
+  private final MissingTimeline missing;
   private final LongSupplier intervalMs;
   private final LongSupplier keepBytes;
   private final Supplier<String> map;
@@ -113,6 +120,7 @@ final class Archiver {
     this.intervalMs = intervalMs;
     this.keepBytes = keepBytes;
     this.map = map;
+    this.missing = new MissingTimeline(primacy.clock());
     this.pin = log.pins().add(log.firstSequence(), keepBytes.getAsLong());
     this.currentMs = primacy.clock().wallMs();
   }
@@ -214,6 +222,7 @@ final class Archiver {
     }
     endStint();
     pin.close();
+    missing.release();
   }
 
   private void attempt(Interlude<IOException> work) {
@@ -322,11 +331,16 @@ final class Archiver {
   }
 
   private Stint locate(Primacy.End end) throws IOException {
-    LogArchive archive = new LogArchive(place.open());
+    Repository repository = new Repository(place.open());
+    LogArchive archive = repository.archive();
+    String restore = timelineLabel();
     Storage storage = primacy.storage();
     List<History> histories = archive.histories(shard);
     for (History each : histories.reversed()) {
-      if (endsInThisLog(each.last(), end.epoch()) && hasUnpublished(archive, each, end)) {
+      if (each.restore().equals(restore)
+          && endsInThisLog(each.last(), end.epoch())
+          && hasUnpublished(archive, each, end)) {
+        archivedMap = each.id().equals(publishedId) ? archivedMap : "";
         lastBreakMs = each.equals(histories.getFirst()) ? 0 : each.begunMs();
         LogTap tap = new LogTap(storage, end.epoch(), each.last().sequence());
         return new Stint(
@@ -337,9 +351,11 @@ final class Archiver {
             tap,
             each,
             new ArrayList<>(each.splits()),
+            restore,
             false);
       }
     }
+    missing.check(repository, histories, () -> pinFrom(pin.sequence()));
     keepFrom(0);
     archivedMap = "";
     String id = History.newId(shard, end.timeMs(), new SecureRandom());
@@ -352,7 +368,17 @@ final class Archiver {
         tap,
         null,
         new ArrayList<>(),
+        restore,
         !histories.isEmpty() || !publishedId.isEmpty());
+  }
+
+  private String timelineLabel() throws IOException {
+    String text = map.get();
+    try {
+      return text.isEmpty() ? "" : RestorePoint.timelineLabel(MapText.decode(text));
+    } catch (MalformedMapException e) {
+      throw new IOException("the cluster map cannot be read: " + e.getMessage(), e);
+    }
   }
 
   /// Where the log begins, as after an image, the frame itself is gone, and its epoch has to do.
@@ -393,7 +419,8 @@ final class Archiver {
       return;
     }
     long reachMs = last.sequence() >= end.sequence() ? end.timeMs() : last.timeMs() - 1;
-    History history = new History(present.id, present.begunMs, reachMs, last, present.splits);
+    History history =
+        new History(present.id, present.begunMs, reachMs, last, present.splits, present.restore);
     present.archive.publish(history);
     if (!present.id.equals(publishedId)) {
       publishedId = present.id;
@@ -419,6 +446,7 @@ final class Archiver {
   /// The last frame stays too: by it the history is known again.
   private void archived(History history) {
     claim.archivedIn(history);
+    missing.archivedIn(history);
     sequence = history.last().sequence();
     keepFrom(history.last().start());
   }
@@ -426,8 +454,12 @@ final class Archiver {
   /// A new pin each time, for the old one may have expired, or its bound changed.
   private void keepFrom(long from) {
     LogPin old = pin;
-    pin = log.pins().add(Math.max(from, log.firstSequence()), keepBytes.getAsLong());
+    pin = pinFrom(from);
     old.close();
+  }
+
+  private LogPin pinFrom(long from) {
+    return log.pins().add(Math.max(from, log.firstSequence()), keepBytes.getAsLong());
   }
 
   private void endStint() {

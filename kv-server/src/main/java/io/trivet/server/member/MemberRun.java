@@ -5,6 +5,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapText;
+import io.trivet.raft.map.PolicySettings;
 import io.trivet.server.backup.MemberBackups;
 import io.trivet.server.backup.Primacy;
 import io.trivet.server.cluster.host.MemberSpec;
@@ -17,6 +18,7 @@ import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.Setting;
+import io.trivet.server.config.SharedOptions;
 import io.trivet.server.crossshard.call.CrossShardHome;
 import io.trivet.server.crossshard.host.HostedEpoch;
 import io.trivet.server.crossshard.host.TransactionHost;
@@ -308,11 +310,11 @@ public final class MemberRun {
     return opened;
   }
 
-  /// The cluster map that this node has; empty if it has none.
+  /// The cluster map that this node has, with this shard's policy; empty if it has none.
   private String mapText() {
     ClusterAccess cluster = plan.cluster();
     ClusterMap map = cluster == null ? null : cluster.facts().map();
-    return map == null ? "" : MapText.encode(map);
+    return map == null ? "" : MapText.encode(PolicySettings.copy(SharedOptions.of(config), map));
   }
 
   private GroupAccess alone() throws IOException {

@@ -19,6 +19,7 @@ import io.trivet.storage.time.SystemClock;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -35,6 +36,16 @@ import org.junit.jupiter.api.io.TempDir;
 final class ArchiverTest {
   private static final ThreadFactory THREADS = Thread.ofPlatform().daemon().factory();
   private static final String HOME = "here";
+  private static final String MAP =
+      """
+      trivet-map 1
+      cluster aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa 1
+      keepers a
+      node a a:1 a:1000
+      node b b:1 b:1000
+      node c c:1 c:1000
+      shard 1 0-16383 a b c
+      """;
   private static final long INTERVAL_MS = 60_000;
 
   private final SystemClock clock = new SystemClock();
@@ -164,6 +175,52 @@ final class ArchiverTest {
     assertThat(split.base()).isNotNull().isEqualTo(LogTap.frameEndingAt(storage, 1, end));
   }
 
+  @Test
+  void unmountedRepositoryFailsTheTurnsAndGetsTheWalLater(@TempDir Path away) throws IOException {
+    Path place = unmount(away);
+    for (int turn = 0; turn < 3; turn++) {
+      writeAndArchive();
+      assertThat(archiver.facts().error()).contains("mounted");
+    }
+    assertThat(place).isEmptyDirectory();
+    assertCompleteAfterMounting(away);
+  }
+
+  @Test
+  void repositoryThatStaysEmptyGetsANewTimeline(@TempDir Path away) throws IOException {
+    String former = history().id();
+    unmount(away);
+    for (int turn = 0; turn < 3; turn++) {
+      turnClock.advanceMs(10 * INTERVAL_MS);
+      writeAndArchive();
+    }
+    assertThat(archiver.facts().error()).isEmpty();
+    assertThat(history().id()).isNotEqualTo(former);
+    assertCompleteAfterMounting(away);
+  }
+
+  private Path unmount(Path away) throws IOException {
+    Path place = Path.of(store.place());
+    Files.move(place, away.resolve("volume"));
+    return Files.createDirectory(place);
+  }
+
+  private void assertCompleteAfterMounting(Path away) throws IOException {
+    Path place = Path.of(store.place());
+    Files.move(place, away.resolve("hidden"));
+    Files.move(away.resolve("volume"), place);
+    writeAndArchive();
+    writeAndArchive();
+    assertThat(archiver.facts().error()).isEmpty();
+    assertThat(store.sizes("log/" + history().id()).values().stream().reduce(0L, Long::sum))
+        .isEqualTo(watermark.committedSequence());
+  }
+
+  private void writeAndArchive() throws IOException {
+    watermark.advance(write());
+    archiver.turn();
+  }
+
   private Archiver archiver(CommitWatermark committed) throws IOException {
     return archiver(committed, HOME);
   }
@@ -177,13 +234,13 @@ final class ArchiverTest {
     Primacy primacy =
         new Primacy(storage, committed, ReleasePermit.ALWAYS, isPrimary::get, turnClock);
     return new Archiver(
-        () -> store,
+        () -> new FolderStore(Path.of(store.place())),
         shard,
         primacy,
         claim,
         () -> INTERVAL_MS,
         () -> Long.MAX_VALUE / 2,
-        () -> "a map");
+        () -> MAP);
   }
 
   private void stopWithoutMajority(Archiver stopped) {

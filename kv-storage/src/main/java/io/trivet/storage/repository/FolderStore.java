@@ -11,8 +11,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ public final class FolderStore implements ObjectStore {
   private static final String UNFINISHED = ".";
 
   private final Path root;
+
+  /// Those that it has listed or written. No command deletes a folder of a store.
+  private final Set<Path> knownFolders = ConcurrentHashMap.newKeySet();
 
   public FolderStore(Path root) {
     this.root = root;
@@ -37,6 +42,7 @@ public final class FolderStore implements ObjectStore {
   @Override
   public void put(String key, byte[] bytes) throws IOException {
     requireRoot();
+    requireKnownFolders();
     Path file = root.resolve(key);
     Path folder = Objects.requireNonNull(file.getParent());
     RealDisk disk = RealDisk.at(folder);
@@ -54,6 +60,8 @@ public final class FolderStore implements ObjectStore {
       Files.deleteIfExists(unfinished);
     }
     disk.syncDirectory();
+    knownFolders.add(folder);
+    requireKnownFolders();
   }
 
   @Override
@@ -70,6 +78,7 @@ public final class FolderStore implements ObjectStore {
     requireRoot();
     SortedMap<String, Long> sizes = new TreeMap<>();
     try (Stream<Path> files = Files.list(root.resolve(folder))) {
+      knownFolders.add(root.resolve(folder));
       files
           .map(Path::toFile)
           .filter(file -> !file.getName().startsWith(UNFINISHED) && !file.isDirectory())
@@ -88,6 +97,15 @@ public final class FolderStore implements ObjectStore {
   @Override
   public String place() {
     return root.toString();
+  }
+
+  /// An unmounted volume may leave an empty directory, which must not take the next objects.
+  private void requireKnownFolders() throws IOException {
+    for (Path folder : knownFolders) {
+      if (!Files.isDirectory(folder)) {
+        throw new IOException(folder + " has disappeared. Check that its volume is mounted");
+      }
+    }
   }
 
   /// A volume that is not mounted must not be taken for an empty one, nor filled in for.

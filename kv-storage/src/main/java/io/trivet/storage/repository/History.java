@@ -14,12 +14,24 @@ import org.jspecify.annotations.Nullable;
 /// @param reachMs it has all that was acknowledged before
 /// @param last its last frame
 /// @param splits that its frames record, in their order
+/// @param restore identifies the last restore of its cluster (ADR 0176); empty if none is known
 public record History(
-    String id, long begunMs, long reachMs, FrameMark last, List<ArchivedSplit> splits) {
+    String id,
+    long begunMs,
+    long reachMs,
+    FrameMark last,
+    List<ArchivedSplit> splits,
+    String restore) {
   private static final String KIND = "history";
 
   public History {
     splits = List.copyOf(splits);
+  }
+
+  /// A timeline that follows no restore.
+  public History(
+      String id, long begunMs, long reachMs, FrameMark last, List<ArchivedSplit> splits) {
+    this(id, begunMs, reachMs, last, splits, "");
   }
 
   /// The id of a new one.
@@ -69,6 +81,9 @@ public record History(
             .line("reach", Instant.ofEpochMilli(reachMs))
             .line("frame", last.text());
     splits.forEach(split -> text.line("split", split.text()));
+    if (!restore.isEmpty()) {
+      text.line("restore", restore);
+    }
     return text.seal();
   }
 
@@ -86,6 +101,7 @@ public record History(
                 lines.stream()
                     .filter(line -> line.getFirst().equals("split"))
                     .map(line -> ArchivedSplit.parse(line.subList(1, line.size())))
-                    .toList()));
+                    .toList(),
+                String.join("", SealedText.words(lines, "restore"))));
   }
 }

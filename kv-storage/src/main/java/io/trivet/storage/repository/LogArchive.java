@@ -111,6 +111,47 @@ public final class LogArchive {
     return ids;
   }
 
+  /// The gaps in all timelines, by the names of their parts. Reads no WAL.
+  public List<ArchiveGap> gaps() throws IOException {
+    List<ArchiveGap> gaps = new ArrayList<>();
+    for (History history : histories()) {
+      List<LogPart> parts = parts(history);
+      long end = history.last().sequence();
+      long position = parts.isEmpty() ? history.last().start() : parts.getFirst().from();
+      for (LogPart part : parts) {
+        if (position < Math.min(part.from(), end)) {
+          gaps.add(new ArchiveGap(history, position, part.from()));
+        }
+        position = Math.max(position, part.to());
+      }
+      if (position < end) {
+        gaps.add(new ArchiveGap(history, position, end));
+      }
+    }
+    return gaps;
+  }
+
+  /// The last time to which a timeline can be replayed after a backup. Reads all that WAL.
+  public long reachableMs(History history, BackupManifest backup) throws IOException {
+    ArchivedSplit origin = history.origin();
+    long from =
+        backup.shards().stream()
+            .filter(each -> History.isOf(history.id(), each.number()))
+            .mapToLong(BackupManifest.Shard::sequence)
+            .findFirst()
+            .orElse(origin == null ? 0 : origin.split().sequence());
+    long timeMs = 0;
+    var frames = new FramesUntil(read(history, from), from, new Moment.Latest());
+    try (DependencyReader reader = new DependencyReader(new PieceStream(frames))) {
+      for (FrameMark frame = reader.next(); frame != null; frame = reader.next()) {
+        timeMs = frame.timeMs() - 1; // a replay stops at the first later frame
+      }
+      return history.reachMs();
+    } catch (RepositoryException _) {
+      return timeMs;
+    }
+  }
+
   /// Whether a history has this very frame.
   boolean has(History history, FrameMark frame) throws IOException {
     List<LogPart> parts = parts(history);
@@ -174,7 +215,8 @@ public final class LogArchive {
     return all;
   }
 
-  private List<LogPart> parts(History history) throws IOException {
+  /// In the order of their beginnings.
+  List<LogPart> parts(History history) throws IOException {
     return store.list(LOG + history.id()).stream()
         .map(LogPart::parse)
         .filter(Objects::nonNull)

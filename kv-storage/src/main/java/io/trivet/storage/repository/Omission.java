@@ -9,4 +9,7 @@ import java.util.List;
 /// @param neededShard the shard whose restored WAL lacks a frame that `first` depends on
 /// @param children the shards that the omitted WAL has split off, and that are not restored
 public record Omission(
-    int shard, FrameMark first, long bytes, int neededShard, List<Integer> children) {}
+    int shard, FrameMark first, long bytes, int neededShard, List<Integer> children) {
+  /// The `neededShard` of WAL that may follow a restore, unlike another shard's timeline.
+  public static final int AFTER_RESTORE = 0;
+}

@@ -171,7 +171,11 @@ public record RestorePlan(
     private boolean add(Shard shard, History history) throws IOException {
       histories.add(history);
       FrameMark last = shard.last();
-      if (last != null && repository.archive().has(history, last)) {
+      // An idle shard's backup after a restore still ends with a frame of the abandoned timeline.
+      boolean isAbandoned =
+          history.last().sequence() > shard.sequence()
+              && history.last().epoch() < shard.image().epochs().lastEpoch();
+      if (last != null && !isAbandoned && repository.archive().has(history, last)) {
         continuing.put(shard.number(), history);
         return true;
       }
@@ -191,6 +195,7 @@ public record RestorePlan(
       }
       ShardEnds ends = new ShardEnds(roots);
       if (partial == Partial.OMIT) {
+        ends.separateRestores(timelines);
         ends.lower();
       }
       return new RestorePlan(

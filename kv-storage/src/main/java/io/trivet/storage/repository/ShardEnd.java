@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Where the restore of one shard ends: at the recovery point, or before its first frame whose
@@ -23,14 +24,16 @@ import org.jspecify.annotations.Nullable;
 final class ShardEnd {
   private static final int BLOCK_BYTES = 4 << 20;
 
-  /// The frames `[from, to)` of a leg, and their latest dependency on each shard.
+  /// The frames `[from, to)` of a leg and epoch, and their latest dependency on each shard.
   private static final class Block {
     final int leg;
+    final int epoch;
     final long from;
     final Map<Integer, DependsOn> latest = new HashMap<>();
     long to;
 
-    Block(int leg, long from) {
+    Block(int leg, int epoch, long from) {
+      this.epoch = epoch;
       this.leg = leg;
       this.from = from;
     }
@@ -46,12 +49,16 @@ final class ShardEnd {
   /// The first frame that is left out.
   private record Stop(int leg, FrameMark frame, int neededShard) {}
 
+  /// The first frame of an epoch.
+  private record EpochStart(int leg, FrameMark frame, int formerEpoch) {}
+
   private record Child(ShardSplit split, ShardEnd end) {}
 
   private final StoredShard whole;
   private final int firstOwnLeg;
   private final List<Child> children = new ArrayList<>();
   private final List<Block> blocks = new ArrayList<>();
+  private final List<EpochStart> epochStarts = new ArrayList<>();
   private int epoch;
   private long sequence;
   private long wholeSequence;
@@ -98,6 +105,9 @@ final class ShardEnd {
     for (int leg = firstOwnLeg; leg < whole.legs().size(); leg++) {
       try (DependencyReader reader = new DependencyReader(whole.frames(whole.legs().get(leg)))) {
         for (FrameMark frame = reader.next(); frame != null; frame = reader.next()) {
+          if (frame.epoch() != epoch) {
+            epochStarts.add(new EpochStart(leg, frame, epoch));
+          }
           note(leg, frame, reader.dependencies());
         }
       }
@@ -113,16 +123,48 @@ final class ShardEnd {
     }
     if (blocks.isEmpty()
         || blocks.getLast().leg != leg
+        || blocks.getLast().epoch != epoch
         || frame.start() - blocks.getLast().from >= BLOCK_BYTES) {
-      blocks.add(new Block(leg, frame.start()));
+      blocks.add(new Block(leg, epoch, frame.start()));
     }
     blocks.getLast().add(frame, dependencies);
   }
 
-  /// Whether a dependency on this shard is met. A frame of an earlier epoch is either restored or
-  /// was lost by a forced failover, and then no later end would have it.
-  boolean meets(DependsOn dependency) {
+  /// The timelines of its own legs.
+  Stream<History> timelines() {
+    return whole.legs().stream().skip(firstOwnLeg).map(StoredShard.Leg::history);
+  }
+
+  /// When its archive ends; 0 without one.
+  long reachMs() {
+    return timelines().mapToLong(History::reachMs).max().orElse(0);
+  }
+
+  /// Whether a dependency on this shard is met. A frame that a forced failover has lost counts,
+  /// because the dependent shard ran on without it. That is not so if the next epoch began only
+  /// after `reachMs`, the end of the dependent shard's archive, as it does after a restore.
+  boolean meets(DependsOn dependency, long reachMs) {
+    for (EpochStart start : epochStarts) {
+      if (start.formerEpoch <= dependency.epoch()
+          && dependency.epoch() < start.frame.epoch()
+          && dependency.sequence() > start.frame.start()
+          && start.frame.timeMs() > reachMs) {
+        return false;
+      }
+    }
     return isAtMost(dependency, epoch, sequence);
+  }
+
+  /// Ends before the first epoch whose frames are all later than a time.
+  void endBeforeEpochAfter(long timeMs) {
+    for (EpochStart start : epochStarts) {
+      if (start.frame.timeMs() > timeMs && start.frame.start() < sequence) {
+        stop = new Stop(start.leg, start.frame, Omission.AFTER_RESTORE);
+        epoch = start.formerEpoch;
+        sequence = start.frame.start();
+        blocks.removeIf(block -> block.from >= sequence);
+      }
+    }
   }
 
   private static boolean isAtMost(DependsOn dependency, int epoch, long sequence) {

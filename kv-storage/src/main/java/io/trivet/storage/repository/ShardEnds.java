@@ -2,6 +2,7 @@ package io.trivet.storage.repository;
 
 import io.trivet.storage.effect.EffectRecord.DependsOn;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +32,23 @@ final class ShardEnds {
     }
   }
 
+  /// Keeps WAL from before and after a restore apart (ADR 0176).
+  ///
+  /// @throws RepositoryException if the timelines follow different restores
+  void separateRestores(Timelines timelines) throws IOException {
+    Collection<ShardEnd> shards = present().values();
+    Timelines.requireSameRestore(shards.stream().flatMap(ShardEnd::timelines).distinct().toList());
+    for (ShardEnd abandoned : shards) {
+      History timeline = abandoned.timelines().findFirst().orElse(null);
+      History fork = timeline == null ? null : timelines.forkOf(abandoned.number(), timeline);
+      for (ShardEnd other : shards) {
+        if (fork != null && other.reachMs() > fork.begunMs()) {
+          other.endBeforeEpochAfter(abandoned.reachMs());
+        }
+      }
+    }
+  }
+
   /// Lowers them; reads parts of the WAL again.
   void lower() throws IOException {
     while (lowerOne(present())) {}
@@ -38,7 +56,8 @@ final class ShardEnds {
 
   private static boolean lowerOne(Map<Integer, ShardEnd> shards) throws IOException {
     for (ShardEnd shard : shards.values()) {
-      if (shard.lower(dependency -> isMet(dependency, shards))) {
+      long reachMs = shard.reachMs();
+      if (shard.lower(dependency -> isMet(dependency, reachMs, shards))) {
         return true;
       }
     }
@@ -46,9 +65,9 @@ final class ShardEnds {
   }
 
   /// A shard that is not restored was split off later.
-  private static boolean isMet(DependsOn dependency, Map<Integer, ShardEnd> shards) {
+  private static boolean isMet(DependsOn dependency, long reachMs, Map<Integer, ShardEnd> shards) {
     ShardEnd needed = shards.get(dependency.shard());
-    return needed != null && needed.meets(dependency);
+    return needed != null && needed.meets(dependency, reachMs);
   }
 
   /// Each up to its end, by number.

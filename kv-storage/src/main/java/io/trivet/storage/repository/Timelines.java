@@ -81,6 +81,7 @@ final class Timelines {
       if (origin != null
           && isAfter(backup, origin, shard)
           && origin.frame().timeMs() >= sinceMs
+          && (history == null || history.restore().equals(child.restore()))
           && splits.stream().noneMatch(each -> each.split().child() == origin.split().child())
           && last != null
           && continues(child, origin, last)) {
@@ -94,6 +95,26 @@ final class Timelines {
       throw sequenceOfSeveralShards();
     }
     return splits;
+  }
+
+  /// The first timeline that began after this one ended, from an earlier sequence; null if none.
+  @Nullable History forkOf(int shard, History timeline) throws IOException {
+    for (History later : all) {
+      if (History.isOf(later.id(), shard)
+          && later.begunMs() > timeline.reachMs()
+          && archive.parts(later).stream()
+              .anyMatch(part -> part.from() < timeline.last().sequence())) {
+        return later;
+      }
+    }
+    return null;
+  }
+
+  static void requireSameRestore(List<History> timelines) throws RepositoryException {
+    if (timelines.stream().map(History::restore).distinct().count() > 1) {
+      throw new RepositoryException(
+          "timelines from before and after a restore cannot be combined:%s", describe(timelines));
+    }
   }
 
   RepositoryException gap() {

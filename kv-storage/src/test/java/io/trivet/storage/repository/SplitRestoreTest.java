@@ -249,6 +249,45 @@ final class SplitRestoreTest {
   }
 
   @Test
+  void dependencyThatWasLostAfterItsShardStoppedArchivingIsNotMet() throws IOException {
+    archiveAcrossARestore(true);
+
+    assertThat(plan(new Moment.Latest()).ends()).containsExactly(300L, 200L);
+  }
+
+  @Test
+  void timelineThatContinuesAcrossARestoreEndsThereBesideAnAbandonedOne() throws IOException {
+    String abandoned = archiveAcrossARestore(false).id();
+    archive(2, frames(new byte[200], 510), 200, 505, END_MS);
+
+    assertThat(RestorePlan.choose(repository, new Moment.Latest(), null, Set.of(abandoned)).ends())
+        .containsExactly(200L, 300L);
+  }
+
+  @Test
+  void backupAfterARestoreDoesNotLeadIntoTheAbandonedWal() throws IOException {
+    BackupManifest.Shard idle = part(1, one, 200, SlotSpan.ALL);
+    var image = new ImageManifest(0, 0, 0, 0, EpochTable.empty().with(2, 200), List.of());
+    backup(
+        2_000,
+        new BackupManifest.Shard(1, image, List.of(), idle.log(), 200, idle.last(), idle.slots()));
+    archive(1, one, 0, 0, END_MS);
+
+    assertThat(restored(new Moment.Latest())).containsExactly(shard(1, SlotSpan.ALL, one, 200));
+  }
+
+  /// As earlier releases did: shard 1 goes on in epoch 2. Returns the timeline of shard 2.
+  private History archiveAcrossARestore(boolean hasLostDependency) throws IOException {
+    byte[] first = frames(new byte[0], 10, 20, 500);
+    byte[] second = frames(new byte[0], 10, 20, 30);
+    ByteBuffer.wrap(first).order(ByteOrder.LITTLE_ENDIAN).putInt(200 + FrameDescriptor.EPOCH_AT, 2);
+    depend(second, 300, 1, 0, hasLostDependency ? 300 : 200);
+    backup(15, part(1, first, 100, span(0, 8)), part(2, second, 100, span(8, 16)));
+    archive(1, first, 0, 0, END_MS);
+    return archive(2, second, 0, 0, 40);
+  }
+
+  @Test
   void longArchiveIsShortenedStepByStep() throws IOException {
     long[] times = LongStream.range(0, 50_000).toArray();
     byte[] first = frames(new byte[0], times);

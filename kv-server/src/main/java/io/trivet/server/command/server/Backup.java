@@ -4,6 +4,7 @@ import static io.trivet.server.command.Arguments.int64;
 
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapText;
+import io.trivet.raft.map.PolicySettings;
 import io.trivet.server.command.Answer;
 import io.trivet.server.command.Argument;
 import io.trivet.server.command.Call;
@@ -13,6 +14,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Help;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.config.GroupMember;
+import io.trivet.server.config.SharedOptions;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -142,7 +144,8 @@ final class Backup {
     if (map == null) {
       throw new CommandError(ErrorText.CLUSTER_DOWN);
     }
-    List<Reply> words = new ArrayList<>(List.of(Reply.bulk(MapText.encode(map))));
+    ClusterMap current = PolicySettings.copy(SharedOptions.of(session.server().config()), map);
+    List<Reply> words = new ArrayList<>(List.of(Reply.bulk(MapText.encode(current))));
     for (ShardFacts shard : facts.shards()) {
       if (!shard.isServed() && !shard.isReported()) {
         throw new CommandError(ErrorText.CLUSTER_DOWN);
