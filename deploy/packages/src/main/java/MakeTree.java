@@ -175,7 +175,8 @@ final class MakeTree {
     copy("deploy/systemd", "*", "share/systemd");
     // In their places, so that the links of the pages hold.
     copy("deploy", "kv.conf", "share/doc/deploy");
-    for (String folder : List.of("docs", "deploy/grafana", "deploy/prometheus", "deploy/systemd")) {
+    for (String folder :
+        List.of("docs", "deploy/grafana", "deploy/helm", "deploy/prometheus", "deploy/systemd")) {
       for (Path file : filesOf(project.resolve(folder))) {
         if (Files.isRegularFile(file)) {
           Files.copy(file, newFile("share/doc/" + project.relativize(file)));
