@@ -100,11 +100,11 @@ record AwsProfile(String name, ProfileFile files, Map<String, String> environmen
 
   private static String text(Map<String, String> environment, String variable, String name)
       throws IOException {
+    String path = S3Account.first(environment, variable).orElse("~/.aws/" + name);
     Optional<Path> file =
-        S3Account.first(environment, variable)
-            .map(Path::of)
-            .or(() ->
-                S3Account.first(environment, "HOME").map(home -> Path.of(home, ".aws", name)));
+        path.startsWith("~/")
+            ? S3Account.first(environment, "HOME").map(home -> Path.of(home, path.substring(2)))
+            : Optional.of(Path.of(path));
     return file.isPresent() && Files.exists(file.get())
         ? DirectiveText.unicode(FileText.read(file.get()))
         : "";
@@ -133,7 +133,7 @@ record AwsProfile(String name, ProfileFile files, Map<String, String> environmen
         }
       } else if (isInSection && line.matches("[\\w.-]+\\s*=.*")) {
         boolean isNested = hasParent && Character.isWhitespace(raw.charAt(0));
-        hasParent = isNested || equals == line.length() - 1;
+        hasParent = isNested || line.substring(equals + 1).matches("(\\s+[#;].*)?");
         normal.append(isNested ? " " : "");
         normal.append(line.substring(0, equals).toLowerCase(Locale.ROOT));
         normal.append(line.substring(equals));

@@ -89,10 +89,11 @@ class S3AccountTest {
     String config =
         "[default]\nendpoint_url = http://general\nservices = ours\n"
             + "[profile typo]\nservices = our\n"
-            + "[services ours]\ns3 =\n  endpoint_url = http://own\n";
+            + "[services ours]\ns3 = # a comment\n  endpoint_url = http://own\n";
     write("config", config.getBytes(StandardCharsets.UTF_8));
 
     assertThat(of().endpoint()).isEqualTo("http://own");
+    assertThat(of("AWS_CONFIG_FILE=~/.aws/config").endpoint()).isEqualTo("http://own");
     assertThat(of("AWS_ENDPOINT_URL=http://variable").endpoint()).isEqualTo("http://variable");
     assertThat(of("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true").endpoint()).isEmpty();
     assertThatThrownBy(() -> of("AWS_PROFILE=typo")).hasMessageContaining("[services our]");
