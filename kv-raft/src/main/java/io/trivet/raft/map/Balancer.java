@@ -169,11 +169,11 @@ final class Balancer {
   }
 
   /// The nodes that refuse promotion, except one that may hold the third of `count` copies. Empty
-  /// if all nodes refuse, because no placement helps then.
+  /// if all nodes refuse or the shard has no standby, because no placement helps then.
   private List<NodeId> blockingFailover(MapShard shard, int count) {
     List<NodeId> refusing =
         eligible.stream().map(MapNode::id).filter(node -> !seen.isPromotable(node)).toList();
-    if (refusing.isEmpty() || refusing.size() == eligible.size()) {
+    if (count < 2 || refusing.isEmpty() || refusing.size() == eligible.size()) {
       return List.of();
     }
     if (count < MapShard.MEMBERS) {
