@@ -41,7 +41,8 @@ final class ScheduleGuard {
     /// The end of its WAL.
     Position position();
 
-    /// Whether it started on restored data. Unlike [#restore], this does not wait for the archive.
+    /// Whether it has restored data and no backup since. Unlike [#restore], this does not wait for
+    /// the archive.
     boolean isRestored();
 
     /// Where its data comes from.

@@ -57,7 +57,8 @@ final class ScheduledMember implements ScheduleGuard.Member {
 
   @Override
   public boolean isRestored() {
-    return isRestored;
+    // A standby keeps its mark until it has archived, which may be many restarts later.
+    return isRestored && lastBackupMs() == 0;
   }
 
   @Override
