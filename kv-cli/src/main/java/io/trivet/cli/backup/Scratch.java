@@ -4,6 +4,7 @@ import io.trivet.cli.node.AtExit;
 import io.trivet.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -52,6 +53,10 @@ public final class Scratch implements AutoCloseable {
     try {
       made.lock.lock();
       Files.move(made.root.resolve(LOCK + ".new"), made.root.resolve(LOCK));
+    } catch (IOException _) {
+      // On a file system without locks, no other process will delete it.
+    }
+    try {
       Files.createDirectory(made.path());
     } catch (IOException e) {
       made.close();
@@ -59,7 +64,7 @@ public final class Scratch implements AutoCloseable {
     }
     try (DirectoryStream<Path> all = Files.newDirectoryStream(real, PREFIX + "*")) {
       all.forEach(made::deleteIfAbandoned);
-    } catch (IOException _) {
+    } catch (IOException | DirectoryIteratorException _) {
       // A shared parent may be writable but not readable.
     }
     return made;
