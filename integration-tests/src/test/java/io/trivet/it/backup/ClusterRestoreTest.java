@@ -124,7 +124,7 @@ final class ClusterRestoreTest {
     for (int node = 4; node <= 6; node++) {
       start(node, "backup-every 0");
     }
-    String output = restore().success();
+    String output = restore("--to-time", beforeLastWrite.toString()).success();
     awaitReply(nodes.port(4), "OK", "MSET", "a", "1", "b", "2");
     awaitArchive(place);
 
@@ -146,6 +146,9 @@ final class ClusterRestoreTest {
       assertThat(call(nodes.port(node), "CONFIG", "GET", "appendfsync")).contains("always");
       assertThat(call(nodes.port(node), "INFO", "replication")).contains("min_in_sync:2");
     }
+
+    awaitArchive(place);
+    assertThat(repository(place).archive().histories()).as("the timelines continue").hasSize(3);
 
     awaitReply(nodes.port(4), "OK", "CONFIG", "SET", "write-policy", "primary");
     Tool.backup(place, KEY + key, "-a", PASSWORD, "--from", TestCluster.HOST + ":" + nodes.port(6))

@@ -51,7 +51,8 @@ public final class RestoredMap {
       }
     }
     try {
-      return RestorePoint.add(FirstMap.restored(map, ranges, parents), plan.ends());
+      ClusterMap restored = RestorePoint.add(FirstMap.restored(map, ranges, parents), plan.ends());
+      return plan.exhaustsTimelines() ? restored : RestorePoint.withNewTimelines(restored);
     } catch (PlacementException e) {
       throw new IOException(
           "the shards of that point cannot be placed: %s. Restore another point, or use --into"

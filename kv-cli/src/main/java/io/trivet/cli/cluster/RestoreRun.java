@@ -14,6 +14,7 @@ import io.trivet.raft.map.FirstMap;
 import io.trivet.raft.map.MapText;
 import io.trivet.raft.map.PlacementException;
 import io.trivet.raft.map.RestoreId;
+import io.trivet.raft.map.RestorePoint;
 import io.trivet.raft.map.RestoredShards;
 import io.trivet.storage.repository.RestorePlan;
 import io.trivet.storage.repository.ShardCopy;
@@ -56,7 +57,12 @@ record RestoreRun(Founding founding, @Nullable RestorePlan plan) {
     List<String> timelines =
         plan.histories().stream().map(each -> each.id() + " " + each.last().sequence()).toList();
     String id = request + digest(plan.backup().id(), timelines, plan.ends(), MapText.encode(map));
-    return new RestoreRun(new Founding(nodes, RestoreId.add(map, id)), plan);
+    ClusterMap identified = RestoreId.add(map, id);
+    return new RestoreRun(
+        new Founding(
+            nodes,
+            plan.exhaustsTimelines() ? identified : RestorePoint.withNewTimelines(identified)),
+        plan);
   }
 
   private static RestoreRun resume(List<Founder> nodes, String request) throws IOException {

@@ -35,10 +35,15 @@ public final class RestorePoint {
       return map;
     }
     String digest = UUID.nameUUIDFromBytes(text.getBytes(US_ASCII)).toString();
-    return new MapEdit(map, map.version())
-        .setting(SETTING, digest)
-        .setting(TIMELINES, digest)
-        .build();
+    return new MapEdit(map, map.version()).setting(SETTING, digest).build();
+  }
+
+  /// The same map, with its restore point as the [#timelineLabel]. Before peer version 4 a node may
+  /// be rolled back, which would drop the labels.
+  public static ClusterMap withNewTimelines(ClusterMap map) {
+    return of(map).isEmpty() || map.peerVersion() < PeerVersions.WITH_LARGE_REQUESTS
+        ? map
+        : new MapEdit(map, map.version()).setting(TIMELINES, of(map)).build();
   }
 
   /// The label of the timelines that the cluster archives (ADR 0176). Empty after a restore by an

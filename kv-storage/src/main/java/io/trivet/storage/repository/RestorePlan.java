@@ -45,6 +45,11 @@ public record RestorePlan(
     return choose(repository, moment, backupId, historyIds, Partial.OMIT);
   }
 
+  /// Whether it restores all that its timelines hold, so that the shards can continue them.
+  public boolean exhaustsTimelines() {
+    return moment instanceof Moment.Latest && omissions.isEmpty();
+  }
+
   /// Finds the newest backup from which the archive leads to a moment. With several shards it reads
   /// all archived WAL in between.
   ///
