@@ -187,7 +187,8 @@ final class ComposeIT {
   }
 
   private static void useWithTestcontainers(ComposeProject project) {
-    // Both would pull further images.
+    // Without these, it would pull further images.
+    project.export("TESTCONTAINERS_HOST_OVERRIDE", "127.0.0.1");
     project.export("TESTCONTAINERS_RYUK_DISABLED", "true");
     project.export("TESTCONTAINERS_CHECKS_DISABLE", "true");
     assertThatThrownBy(() -> project.java(TestcontainersClient.class, ComposeProject.IMAGE))
