@@ -161,8 +161,8 @@ final class ColocateTest {
       Future<?> change = operator.submit(() -> ask("CLUSTER COLOCATE ADD app:"));
       int jobs = 0;
       for (; !change.isDone(); jobs++) {
-        run(watcher, "WATCH app:%d; MULTI; INCR app:%<d".formatted(jobs));
-        Thread.sleep(40); // so that a watch is open nearly all the time
+        String reads = "EXISTS app:%<d; ".repeat(8); // a watch is open most of the time
+        run(watcher, ("WATCH app:%d; " + reads + "MULTI; INCR app:%<d").formatted(jobs));
         assertThat(run(watcher, "EXEC")).containsExactly("[1]");
       }
       assertThat(change.get()).asString().startsWith("[app:");
