@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.WritePolicy;
+import io.trivet.storage.key.PlacementRules;
 import io.trivet.testing.TestSeeds;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -45,6 +48,82 @@ final class RuleChangeTest {
               .containsOnly("");
         });
     assertThat(changes > 0 || TestSeeds.isReplay()).as("a change was committed").isTrue();
+  }
+
+  /// A watch is open nearly all the time, and the rule moves about half of the keys.
+  @Test
+  void shortWatchesCommitWhileARuleMovesTheirKeys() {
+    TestSeeds.required(1)
+        .forEach(seed -> {
+          SimLedgers ledgers = new SimLedgers(seed, SimPlant.NONE);
+          SimSeeds.run(
+              RuleChangeTest.class,
+              seed,
+              () -> {
+                ledgers.simulation.runWith(() -> changeUnderWatches(ledgers));
+                return ledgers;
+              });
+        });
+  }
+
+  private static void changeUnderWatches(SimLedgers ledgers) {
+    ledgers.machines.areClientsHeld = true;
+    ledgers.settle(new CommitPolicy(WritePolicy.IN_SYNC, AckLevel.WRITTEN, 1));
+    List<Watcher> watchers =
+        IntStream.range(0, 8).mapToObj(i -> new Watcher(ledgers.machines, "job:" + i)).toList();
+    watchers.forEach(Watcher::watch);
+    ledgers.await("a first commit", () -> watchers.stream().allMatch(each -> each.commits > 0));
+
+    SimNode home = ledgers.cluster.awake(SimLedgers.primaryOf(ledgers.groups.getFirst()).id);
+    PlacementRules basis = home.table.facts().rules();
+
+    home.process
+        .runningShards
+        .find(1)
+        .ruleChanger()
+        .change(basis, basis.next(List.of("job:")), _ -> {});
+    ledgers.await("the rule", () -> home.table.facts().rules().changes() > basis.changes());
+    watchers.forEach(each -> each.isLastRound = true);
+    ledgers.await("the last commits", () -> watchers.stream().allMatch(each -> each.isDone));
+
+    assertThat(watchers).flatExtracting(each -> each.failures).isEmpty();
+  }
+
+  /// Keeps incrementing its own key, each time 50 ms after a WATCH.
+  private static final class Watcher {
+    private final SimMachines machines;
+    private final SimCommandClient client;
+    private final String key;
+    private final List<Object> failures = new ArrayList<>();
+    private int commits;
+    private boolean isLastRound;
+    private boolean isDone;
+
+    Watcher(SimMachines machines, String key) {
+      this.machines = machines;
+      this.client = new SimCommandClient(machines, machines.any());
+      this.key = key;
+    }
+
+    void watch() {
+      client.ask("WATCH " + key, _ -> machines.world.after(50 * MS, this::increment));
+    }
+
+    private void increment() {
+      client.ask("MULTI", _ -> client.ask("INCR " + key, _ -> client.ask("EXEC", this::executed)));
+    }
+
+    private void executed(Object reply) {
+      if (reply instanceof List<?> results && results.size() == 1) {
+        commits++;
+      } else {
+        failures.add(reply);
+      }
+      isDone = isLastRound;
+      if (!isDone) {
+        watch();
+      }
+    }
   }
 
   /// The rules change before a forwarding connection has asked the successor for the receipts.

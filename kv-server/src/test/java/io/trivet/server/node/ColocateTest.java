@@ -26,14 +26,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -149,24 +145,6 @@ final class ColocateTest {
             failOver(tag);
           };
       assertThat(commitsAfter(writes, tag + "written", tag + "missing")).containsOnly(false);
-    }
-  }
-
-  @RepeatedTest(2)
-  void shortWatchesCommitWhileARuleMovesTheirKeys() throws Exception {
-    create(2);
-    try (RedisTalk watcher = cluster.node(2).talk();
-        ExecutorService operator = Executors.newSingleThreadExecutor()) {
-      run(watcher, "WATCH {a} {b} {c}; SET {a} 1; SET {b} 1; SET {c} 1; UNWATCH");
-      Future<?> change = operator.submit(() -> ask("CLUSTER COLOCATE ADD app:"));
-      int jobs = 0;
-      for (; !change.isDone(); jobs++) {
-        String reads = "EXISTS app:%<d; ".repeat(8); // a watch is open most of the time
-        run(watcher, ("WATCH app:%d; " + reads + "MULTI; INCR app:%<d").formatted(jobs));
-        assertThat(run(watcher, "EXEC")).containsExactly("[1]");
-      }
-      assertThat(change.get()).asString().startsWith("[app:");
-      assertThat(jobs).isPositive();
     }
   }
 
