@@ -77,7 +77,7 @@ final class FolderRestore {
                   .map(each -> each.id() + " " + each.peerAddress())
                   .collect(Collectors.joining(", ")));
     }
-    if (map != null || !(plan.moment() instanceof Moment.Latest)) {
+    if (map != null || !plan.exhaustsTimelines()) {
       out.println(Restore.BACK_UP_AGAIN);
     }
   }

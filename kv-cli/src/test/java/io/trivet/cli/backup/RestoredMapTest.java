@@ -206,8 +206,7 @@ final class RestoredMapTest {
             List.of(),
             new Moment.Latest(),
             new ArchivedMap(1, archived),
-            ends,
-            List.of()));
+            ends, List.of(), false));
   }
 
   /// A shard without data.

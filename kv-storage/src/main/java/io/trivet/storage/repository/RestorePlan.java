@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param map the newest up to the moment. It may be a little behind or ahead of `shards`
 /// @param ends the sequence at which each of `shards` ends; empty if there is only one
 /// @param omissions what `shards` lack of the moment, so that no transaction is partial
+/// @param isSuperseded whether a shard has started another timeline after the chosen one
 public record RestorePlan(
     BackupManifest backup,
     List<ShardCopy> shards,
@@ -28,7 +29,7 @@ public record RestorePlan(
     Moment moment,
     ArchivedMap map,
     List<Long> ends,
-    List<Omission> omissions) {
+    List<Omission> omissions, boolean isSuperseded) {
 
   /// What becomes of a transaction of which the moment has only some shards' frames.
   public enum Partial {
@@ -45,9 +46,9 @@ public record RestorePlan(
     return choose(repository, moment, backupId, historyIds, Partial.OMIT);
   }
 
-  /// Whether it restores all that its timelines hold, so that the shards can continue them.
+  /// Whether it restores all of the newest timelines, so that the shards can continue them.
   public boolean exhaustsTimelines() {
-    return moment instanceof Moment.Latest && omissions.isEmpty();
+    return moment instanceof Moment.Latest && omissions.isEmpty() && !isSuperseded;
   }
 
   /// Finds the newest backup from which the archive leads to a moment. With several shards it reads
@@ -116,8 +117,7 @@ public record RestorePlan(
         new ArchivedMap(backup.timeMs(), backup.map()),
         backup.shards().size() == 1
             ? List.of()
-            : backup.shards().stream().map(Shard::sequence).toList(),
-        List.of());
+            : backup.shards().stream().map(Shard::sequence).toList(), List.of(), false);
   }
 
   private static boolean isBefore(BackupManifest backup, Moment moment) {
@@ -184,10 +184,20 @@ public record RestorePlan(
         continuing.put(shard.number(), history);
         return true;
       }
-      boolean isAhead = moment instanceof Moment.Latest && history.reachMs() < backup.timeMs();
+      boolean isAhead = moment instanceof Moment.Latest && history.reachMs() < backup.timeMs()
+          && (!timelines.isChosen(history) || extendsTimeline(shard, history));
       isAheadOfArchive |= isAhead;
       return isAhead;
     }
+
+    /// Whether a newer backup has all of a timeline's writes, unlike one taken after a restore.
+    private boolean extendsTimeline(Shard shard, History history) {
+      FrameMark last = shard.last();
+      return shard.sequence() >= history.last().sequence()
+          && (last == null || last.epoch() == history.last().epoch())
+          && timelines.successors(history).stream().allMatch(each -> each.begunMs() > backup.timeMs());
+    }
+
 
     RestorePlan plan(Partial partial) throws IOException {
       List<ShardEnd> roots = new ArrayList<>();
@@ -210,7 +220,7 @@ public record RestorePlan(
           moment,
           map(),
           ends.sequences(),
-          ends.omissions());
+          ends.omissions(), histories.stream().anyMatch(each -> !timelines.successors(each).isEmpty()));
     }
 
     /// A shard at the moment, with all that are split off it on the way.

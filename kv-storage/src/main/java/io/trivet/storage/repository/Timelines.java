@@ -24,8 +24,24 @@ final class Timelines {
     this.place = repository.store().place();
     this.moment = moment;
     this.chosenIds = chosenIds;
-    this.all = archive.histories();
+        this.all = archive.histories();
+    for (String id : chosenIds) {
+      if (all.stream().noneMatch(each -> each.id().equals(id))) {
+        throw new RepositoryException("%s has no timeline %s. It has:%s", place, id, describe(all));
+      }
+    }
   }
+
+  /// Whether the user has named a timeline.
+  boolean isChosen(History timeline) {
+    return chosenIds.contains(timeline.id());
+  }
+
+  /// The timelines of the same shard that began after this one had ended, the oldest first.
+  List<History> successors(History timeline) {
+    return all.stream().filter(each -> each.supersedes(timeline)).toList();
+  }
+
 
   /// The shard's timeline at the point.
   ///
@@ -98,11 +114,9 @@ final class Timelines {
   }
 
   /// The first timeline that began after this one ended, from an earlier sequence; null if none.
-  @Nullable History forkOf(int shard, History timeline) throws IOException {
-    for (History later : all) {
-      if (History.isOf(later.id(), shard)
-          && later.begunMs() > timeline.reachMs()
-          && archive.parts(later).stream()
+  @Nullable History forkOf(History timeline) throws IOException {
+    for (History later : successors(timeline)) {
+      if (archive.parts(later).stream()
               .anyMatch(part -> part.from() < timeline.last().sequence())) {
         return later;
       }

@@ -174,6 +174,37 @@ class RepositoryTest {
     assertThat(replayed(new Moment.Latest())).hasSize(1_200);
   }
 
+    @Test
+  void namedTimelineIsRestoredDespiteNewerBackupsOfAFork() throws IOException {
+    backup(log, 3);
+    History original = history(log, 0, 200);
+    part(original, log, 0, 2_000);
+    assertThat(latestOf(original.id()).exhaustsTimelines()).isTrue();
+    byte[] fork = frames(Arrays.copyOf(log, 500), 30);
+    part(history(fork, 250, 999), fork, 0, 3_500);
+    backup(fork, 30);
+
+    RestorePlan plan = latestOf(original.id());
+
+    assertThat(plan.shards().getFirst().frames().readAllBytes()).isEqualTo(log);
+    assertThat(plan.exhaustsTimelines()).isFalse();
+    assertThatThrownBy(() -> latestOf("typo")).hasMessageContaining("has no timeline typo");
+  }
+
+  @Test
+  void backupThatExtendsANamedTimelineIsItsLatestMoment() throws IOException {
+    backup(log, 3);
+    History lagging = history(Arrays.copyOf(log, 500), 0, 50);
+    part(lagging, log, 0, 500);
+    BackupManifest ahead = backup(log, 12);
+
+    assertThat(latestOf(lagging.id()).backup().id()).isEqualTo(ahead.id());
+  }
+
+  private RestorePlan latestOf(String timeline) throws IOException {
+    return RestorePlan.choose(repository, new Moment.Latest(), null, Set.of(timeline));
+  }
+
   @Test
   void latestOfAClusterIsAllThatThereIsOfEachShard() throws IOException {
     List<BackupManifest.Shard> shards = new ArrayList<>();
