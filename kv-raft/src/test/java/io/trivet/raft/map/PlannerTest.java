@@ -90,6 +90,15 @@ final class PlannerTest {
   }
 
   @Test
+  void singleCopyStaysOnANodeThatRefusesPromotion() {
+    cluster.run(planner -> planner.setCopies(1));
+    cluster.refusePromotion(1);
+
+    assertThat(cluster.count(MapShard::copies)).containsExactly(1, 1, 1);
+    assertThat(cluster.planner().rebalance()).isInstanceOf(PlanResult.Unchanged.class);
+  }
+
+  @Test
   void planNamesTheShardsWithoutAPromotableStandby() {
     cluster.refusePromotion(2);
     assertThat(cluster.request(planner -> planner.splitShard(3)).warnings())
