@@ -33,6 +33,12 @@ public final class Scratch implements AutoCloseable {
   /// Those of this process, which would lose a lock by closing a second channel to its file.
   private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
+  /// Locks a file until its channel is closed.
+  @FunctionalInterface
+  interface Locker {
+    void lock(FileChannel file) throws IOException;
+  }
+
   private final Path root;
   private final FileChannel lock;
   private final AtExit atExit;
@@ -46,12 +52,17 @@ public final class Scratch implements AutoCloseable {
   }
 
   /// Creates one, and deletes this user's abandoned ones beside it.
-  static synchronized Scratch in(Path parent) throws IOException {
+  static Scratch in(Path parent) throws IOException {
+    return in(parent, FileChannel::lock);
+  }
+
+  /// The same with another way to lock.
+  static synchronized Scratch in(Path parent, Locker locker) throws IOException {
     Path real = Files.createDirectories(parent).toRealPath();
     Scratch made = new Scratch(Files.createTempDirectory(real, PREFIX));
     OPEN.add(made.root);
     try {
-      made.lock.lock();
+      locker.lock(made.lock);
       Files.move(made.root.resolve(LOCK + ".new"), made.root.resolve(LOCK));
     } catch (IOException _) {
       // On a file system without locks, no other process will delete it.

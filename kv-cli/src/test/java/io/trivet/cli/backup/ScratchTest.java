@@ -29,4 +29,17 @@ final class ScratchTest {
       assertThat(unrelated.resolve("lock")).exists();
     }
   }
+
+  @Test
+  void worksOnAFileSystemWithoutLocks(@TempDir Path parent) throws IOException {
+    Scratch.Locker unsupported =
+        _ -> {
+          throw new IOException("No locks available");
+        };
+    try (Scratch scratch = Scratch.in(parent, unsupported)) {
+      assertThat(scratch.path()).isEmptyDirectory();
+      assertThat(scratch.path().resolveSibling("lock")).as("would look abandoned").doesNotExist();
+    }
+    assertThat(parent).isEmptyDirectory();
+  }
 }
