@@ -10,6 +10,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
 import io.trivet.storage.member.StorageOptions;
+import io.trivet.storage.repository.FolderStore;
 import io.trivet.storage.time.SettableClock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Copies whose clients hang, and stay connected.
+/// Copies whose clients hang and stay connected, and the mark of a restore.
 @Timeout(60)
 final class MemberBackupsTest {
   private static final String IMAGE = "glob:**/image-*";
@@ -31,6 +32,7 @@ final class MemberBackupsTest {
   private final SettableClock clock = new SettableClock();
   @TempDir Path folder;
   private Storage storage;
+  private Primacy primacy;
   private MemberBackups backups;
 
   @AfterEach
@@ -80,14 +82,26 @@ final class MemberBackupsTest {
     begin(5);
   }
 
+  @Test
+  void markedMemberCountsAsRestoredOnlyUntilItsNextBackup() throws Exception {
+    open(1);
+    ArchiveClaim.markRestored(folder);
+    FolderStore directory = new FolderStore(folder);
+    assertThat(new ScheduledMember(primacy, directory, null, backups::lastBackupMs).isRestored())
+        .isTrue();
+
+    backups.backedUp(1_000);
+    assertThat(new ScheduledMember(primacy, directory, null, backups::lastBackupMs).isRestored())
+        .isFalse();
+  }
+
   private void open(int shard) throws Exception {
     storage =
         Storage.open(
             folder, StorageOptions.defaults(), clock, new Random(1), new StorageListener() {});
     storage.start(() -> 0, () -> false, THREADS);
     ReleasePermit permit = ReleasePermit.ALWAYS;
-    Primacy primacy =
-        new Primacy(storage, new CommitWatermark(0, permit), permit, () -> true, clock);
+    primacy = new Primacy(storage, new CommitWatermark(0, permit), permit, () -> true, clock);
     List<String> words = List.of("--dir", folder.toString());
     backups =
         MemberBackups.open(ConfigLoader.load(null, words), shard, () -> "", primacy, null, THREADS);
