@@ -165,6 +165,11 @@ public final class AccessControl {
     return account;
   }
 
+  /// Whether the default user has this password: bytes, one in each char. This is not a login.
+  public boolean isDefaultPassword(String password) {
+    return ofDefault.user().accepts(RuleText.bytes(password));
+  }
+
   /// The user of a name, or null.
   public @Nullable User find(String name) {
     Account account = accounts.get(name);

@@ -207,6 +207,13 @@ public final class Config {
     return ConfigLoader.load(source).configured;
   }
 
+  /// The `requirepass` that a start would load now. Reads the files.
+  ///
+  /// @throws ConfigException if a start would refuse the configuration
+  public String readRequirepass() throws ConfigException {
+    return ConfigLoader.load(source).get(SecurityOptions.REQUIREPASS);
+  }
+
   /// What the operator should know about this configuration, one sentence each, to be logged at the
   /// start.
   public List<String> warnings() {

@@ -1,8 +1,10 @@
 package io.trivet.server.member;
 
+import io.trivet.server.acl.AccessControl;
 import io.trivet.server.config.BackupOptions;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
+import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.DirectiveText;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.NetworkOptions;
@@ -63,7 +65,8 @@ public final class Loopback {
   }
 
   /// Takes a backup as `backup-user`. Where peers use TLS, so does the backup if a port offers it.
-  static BackupManifest backUp(Config config, ObjectStore store) throws IOException {
+  static BackupManifest backUp(Config config, AccessControl access, ObjectStore store)
+      throws IOException {
     Path file = SecretFiles.path(config.get(BackupOptions.BACKUP_PASSWORD_FILE));
     boolean wantsTls = PeerProtection.wantsTls(config);
     boolean isTls =
@@ -79,7 +82,7 @@ public final class Loopback {
             address(config, isTls),
             isTls ? new NodeTls(SocketTls.clientContext(config), 0) : tls(config),
             DirectiveText.unicode(config.get(BackupOptions.BACKUP_USER)),
-            file == null ? config.get(SecurityOptions.REQUIREPASS) : SecretFiles.password(file),
+            file == null ? requirepass(config, access) : SecretFiles.password(file),
             config.get(SecurityOptions.RENAME_COMMAND));
     try {
       return ServiceLoader.load(BackupClient.class)
@@ -94,9 +97,28 @@ public final class Loopback {
     }
   }
 
+  /// A rotation revokes the running `requirepass` before this node restarts, but its files already
+  /// have the new one.
+  private static String requirepass(Config config, AccessControl access) {
+    String running = config.get(SecurityOptions.REQUIREPASS);
+    if (!config.get(BackupOptions.BACKUP_USER).isEmpty() || access.isDefaultPassword(running)) {
+      return running;
+    }
+    try {
+      String edited = config.readRequirepass();
+      return access.isDefaultPassword(edited) ? edited : running;
+    } catch (ConfigException _) {
+      // Its message may quote a mistyped password.
+      LOG.warn(
+          "the scheduled backup cannot reread requirepass because the configuration is invalid. Run"
+              + " kv doctor");
+      return running;
+    }
+  }
+
   private static String loginRemedy(String user, @Nullable Path passwordFile) {
     return user.isEmpty() && passwordFile == null
-        ? "The schedule logs in with this node's requirepass: restart the node with the current password"
+        ? "The schedule logs in with this node's requirepass: put the current password in its configuration file or requirepass-file, or restart it with that password"
         : "Check backup-user and backup-password-file";
   }
 }

@@ -306,7 +306,7 @@ public final class MemberRun {
             primacy,
             services.pause(),
             node.runtime().daemons("backup"));
-    opened.schedule(config, plan.shard(), store -> Loopback.backUp(config, store));
+    opened.schedule(config, plan.shard(), store -> Loopback.backUp(config, node.access(), store));
     return opened;
   }
 
