@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -174,6 +175,52 @@ final class ScheduledBackupTest {
   }
 
   @Test
+  void scheduleFollowsAPasswordRotationWithoutARestart() throws IOException {
+    Path file = Files.writeString(folder.resolve("password"), "old");
+    nodes.startStandalone(
+        1,
+        directives(
+            "backup-every 1",
+            "requirepass ''",
+            "requirepass-file " + file,
+            "user default on +@all >old >" + PASSWORD));
+    Files.writeString(file, "rotated");
+    awaitNewBackup(); // the file's password is not valid yet
+
+    awaitReply(nodes.port(1), "OK", "ACL", "SETUSER", "default", ">rotated", "<old");
+    awaitNewBackup(); // may have logged in earlier
+    awaitNewBackup();
+  }
+
+  @Test
+  void restartWaitsForAnUnmountedRepositoryButNotForAnotherOne() throws IOException {
+    nodes.startStandalone(1, directives("backup-every 1"));
+    awaitReply(nodes.port(1), "OK", "SET", "a", "early");
+    awaitNewBackup();
+    nodes.stop(1);
+    Path volume = Files.move(place, folder.resolve("volume"));
+    Files.createDirectory(place);
+
+    nodes.startStandalone(1, directives("backup-every 1"));
+    awaitReply(nodes.port(1), "OK", "SET", "a", "late");
+    Patience.until(
+        () -> "the errors of the archiver and the schedule",
+        () -> {
+          assertThat(place).isEmptyDirectory();
+          return call(nodes.port(1), "INFO").matches("(?s)(.*volume is mounted){2}.*");
+        });
+    Files.move(volume, place, StandardCopyOption.ATOMIC_MOVE);
+    awaitNewBackup();
+    nodes.stop(1);
+    assertThat(repository().archive().histories()).hasSize(1);
+    Tool.backup("verify", place, KEY, key, "--to-latest").success();
+
+    place = Files.createDirectory(folder.resolve("new"));
+    nodes.startStandalone(1, directives("backup-every 1"));
+    awaitBackup();
+  }
+
+  @Test
   void outdatedRequirepassIsNamedAsTheCause() throws IOException {
     nodes.startStandalone(
         1, directives("backup-every 1", "requirepass old", "user default on +@all >" + PASSWORD));
@@ -311,6 +358,13 @@ final class ScheduledBackupTest {
   private BackupManifest awaitBackup() throws IOException {
     Patience.until(() -> "a scheduled backup", () -> repository().newest() != null);
     return repository().newest();
+  }
+
+  private void awaitNewBackup() {
+    long nowMs = System.currentTimeMillis();
+    Patience.until(
+        () -> "a new backup",
+        () -> repository().backups().stream().anyMatch(each -> each.timeMs() > nowMs));
   }
 
   private KvCommand status() {

@@ -109,6 +109,7 @@ final class Archiver {
       int shard,
       Primacy primacy,
       ArchiveClaim claim,
+      KnownRepository known,
       LongSupplier intervalMs,
       LongSupplier keepBytes,
       Supplier<String> map) {
@@ -120,7 +121,7 @@ final class Archiver {
     this.intervalMs = intervalMs;
     this.keepBytes = keepBytes;
     this.map = map;
-    this.missing = new MissingTimeline(primacy.clock());
+    this.missing = new MissingTimeline(known, primacy.clock());
     this.pin = log.pins().add(log.firstSequence(), keepBytes.getAsLong());
     this.currentMs = primacy.clock().wallMs();
   }

@@ -50,6 +50,7 @@ public final class BackupSchedule {
   }
 
   private final Archiver.Place place;
+  private final KnownRepository known;
   private final Job job;
   private final ScheduleGuard.Member member;
   private final ScheduleGuard guard;
@@ -65,9 +66,11 @@ public final class BackupSchedule {
   private long misdatedStartMs;
 
   private long notifiedMs;
+  private long lookedForMs;
   private long nextCheckNs;
   private long retryMs = CHECK_MS;
   private @Nullable Long lockedOutSinceNs;
+  private @Nullable Long emptySinceNs;
   private volatile String backupError = "";
   private volatile String pruneError = "";
   private volatile boolean isStopped;
@@ -76,12 +79,14 @@ public final class BackupSchedule {
   /// @param keep 0 never prunes
   BackupSchedule(
       Archiver.Place place,
+      KnownRepository known,
       Job job,
       ScheduleGuard.Member member,
       long everyMs,
       int keep,
       Clock clock) {
     this.place = place;
+    this.known = known;
     this.job = job;
     this.member = member;
     this.guard = new ScheduleGuard(member, clock);
@@ -111,6 +116,8 @@ public final class BackupSchedule {
     if (!isActive) {
       backupError = "";
       pruneError = "";
+      emptySinceNs = null;
+      lookForBackup(lastBackupMs);
     }
     boolean mustCheck =
         (isActive && clock.monotonicNs() - nextCheckNs >= 0)
@@ -125,6 +132,7 @@ public final class BackupSchedule {
       SortedMap<String, Long> times = repository.timesMs();
       noteMisdated(times);
       if (isActive) {
+        checkMounted(repository, times);
         guard.check(repository, idsToCheck(times));
         pauseMs = backUpIfDue(repository, times);
       } else {
@@ -138,6 +146,42 @@ public final class BackupSchedule {
       retryMs = Math.min(2 * retryMs, LONGEST_RETRY_MS);
     }
     nextCheckNs = clock.monotonicNs() + Math.min(pauseMs, everyMs) * Clock.NS_PER_MS;
+  }
+
+  /// A standby may be promoted while the volume is missing, so it must know the repository too.
+  private void lookForBackup(long lastBackupMs) {
+    if (lastBackupMs == lookedForMs || !known.isNew()) {
+      return;
+    }
+    lookedForMs = lastBackupMs;
+    try {
+      if (!new Repository(place.open()).timesMs().isEmpty()) {
+        noteBackup();
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("cannot list the backup repository; retrying after the next backup", e);
+    }
+  }
+
+  /// Fails for a grace period if a repository that had contents is empty (ADR 0179).
+  private void checkMounted(Repository repository, SortedMap<String, Long> times)
+      throws IOException {
+    if (!times.isEmpty()) {
+      noteBackup();
+    } else if (known.isUsed() && repository.archive().isEmpty()) {
+      if (emptySinceNs == null) {
+        emptySinceNs = clock.monotonicNs();
+      }
+      if (clock.monotonicNs() - emptySinceNs < MissingTimeline.GRACE.toNanos()) {
+        retryMs = CHECK_MS; // a backoff would outlast the grace period
+        throw MissingTimeline.lost(repository, "its contents");
+      }
+    }
+  }
+
+  private void noteBackup() {
+    known.noteBackup();
+    emptySinceNs = null;
   }
 
   private void noteMisdated(SortedMap<String, Long> times) {
@@ -176,6 +220,7 @@ public final class BackupSchedule {
       return Math.min(CHECK_MS, remainingMs);
     }
     BackupManifest backup = backUp(repository);
+    noteBackup();
     boolean isMisdated = backup.timeMs() > clock.wallMs(); // by another primary's clock
     misdatedStartMs = isMisdated ? nowMs : 0;
     if (isMisdated) {

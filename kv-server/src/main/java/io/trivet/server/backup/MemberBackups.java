@@ -63,6 +63,7 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
   private final Primacy primacy;
   private final ThreadFactory threads;
   private final FolderStore folder;
+  private final KnownRepository known;
   private final @Nullable Archiver archiver;
   private final WriteHold hold;
   private final KnownSums sums = new KnownSums();
@@ -85,11 +86,13 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
       PauseControl pauses,
       ThreadFactory threads,
       FolderStore folder,
+      KnownRepository known,
       @Nullable Archiver archiver) {
     this.isOfCluster = isOfCluster;
     this.primacy = primacy;
     this.threads = threads;
     this.folder = folder;
+    this.known = known;
     this.archiver = archiver;
     this.saver =
         new ThreadPoolExecutor(
@@ -116,6 +119,8 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
       PauseControl pauses,
       ThreadFactory threads)
       throws IOException {
+    FolderStore folder = new FolderStore(config.get(DurabilityOptions.DIR));
+    KnownRepository known = new KnownRepository(folder, BackupOptions.repository(config));
     Archiver archiver = null;
     if (config.get(BackupOptions.ARCHIVE_LOG)) {
       Archiver.Place place = () -> Places.repository(config);
@@ -126,13 +131,13 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
               shard,
               primacy,
               ArchiveClaim.of(config.get(DurabilityOptions.DIR), primacy.clock()),
+              known,
               () -> config.get(BackupOptions.ARCHIVE_INTERVAL_MS),
               () -> config.get(BackupOptions.ARCHIVE_KEEP_SIZE),
               map);
     }
-    FolderStore folder = new FolderStore(config.get(DurabilityOptions.DIR));
     MemberBackups backups =
-        new MemberBackups(shard > 0, primacy, pauses, threads, folder, archiver);
+        new MemberBackups(shard > 0, primacy, pauses, threads, folder, known, archiver);
     byte[] noted = folder.get(LAST_BACKUP);
     String text = noted == null ? "" : new String(noted, StandardCharsets.US_ASCII).strip();
     backups.lastBackupMs = text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
@@ -150,6 +155,7 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
       schedule =
           new BackupSchedule(
               place,
+              known,
               job,
               new ScheduledMember(primacy, folder, archiver, this::lastBackupMs),
               everyMs,

@@ -18,21 +18,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the archiver's.
 final class MissingTimeline {
-  private static final Duration GRACE = Duration.ofMinutes(10);
+  static final Duration GRACE = Duration.ofMinutes(10);
 
   private final Clock clock;
-  private String currentId = "";
+  private final KnownRepository known;
+  private String currentId;
   private String missingId = "";
   private long missingSinceNs;
   private @Nullable LogPin pin;
 
-  MissingTimeline(Clock clock) {
+  MissingTimeline(KnownRepository known, Clock clock) {
+    this.known = known;
+    this.currentId = known.timeline();
     this.clock = clock;
   }
 
   /// Notes the timeline that has the member's WAL.
   void archivedIn(History timeline) {
     currentId = timeline.id();
+    known.noteTimeline(currentId);
     if (currentId.equals(missingId)) {
       release();
     }
@@ -54,10 +58,15 @@ final class MissingTimeline {
       missingSinceNs = clock.monotonicNs();
     }
     if (clock.monotonicNs() - missingSinceNs < GRACE.toNanos() && repository.timesMs().isEmpty()) {
-      throw new IOException(
-          "%s has lost timeline %s. Check that its volume is mounted. If it was emptied on purpose, run kv backup, or wait %d minutes"
-              .formatted(repository.store().place(), missingId, GRACE.toMinutes()));
+      throw lost(repository, "timeline " + missingId);
     }
+  }
+
+  /// The failure during the grace period, with its remedies.
+  static IOException lost(Repository repository, String what) {
+    return new IOException(
+        "%s has lost %s. Check that its volume is mounted. If it was emptied on purpose, run kv backup, or wait %d minutes"
+            .formatted(repository.store().place(), what, GRACE.toMinutes()));
   }
 
   /// Stops keeping WAL for a missing timeline.

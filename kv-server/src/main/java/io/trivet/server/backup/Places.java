@@ -49,9 +49,14 @@ public final class Places {
       String prefix = Objects.requireNonNullElse(s3.group(2), "");
       return new S3Store(s3.group(1), prefix, S3Account.of(environment));
     }
-    if (place.isBlank() || place.contains("://") || place.contains("\0")) {
+    if (!isDirectory(place)) {
       throw new IOException("'" + place + "' is neither a directory nor s3://BUCKET/PREFIX");
     }
     return new FolderStore(Path.of(place));
+  }
+
+  /// Whether a place has the form of a directory's path.
+  static boolean isDirectory(String place) {
+    return !place.isBlank() && !place.contains("://") && !place.contains("\0");
   }
 }

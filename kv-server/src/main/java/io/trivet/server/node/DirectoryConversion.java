@@ -43,6 +43,9 @@ final class DirectoryConversion {
   /// Earlier backups are not the cluster's, so their time must not keep its alert quiet.
   private static final String LAST_BACKUP = "last-backup";
 
+  /// It names a timeline that the cluster does not continue.
+  private static final String BACKUP_REPOSITORY = "backup-repository";
+
   private static final Pattern OF_MEMBER =
       Pattern.compile(
           "wal|checkpoint(\\.old|\\.new)?|incoming|image-[0-9a-f]{16}|group|group-data"
@@ -130,7 +133,7 @@ final class DirectoryConversion {
     for (String name : layout.names()) {
       if (isOfMember(name)) {
         layout.moveIntoShard(name);
-      } else if (name.equals(LAST_BACKUP)) {
+      } else if (name.equals(LAST_BACKUP) || name.equals(BACKUP_REPOSITORY)) {
         root.delete(name);
       }
     }

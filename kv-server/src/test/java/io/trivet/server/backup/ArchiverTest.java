@@ -155,6 +155,7 @@ final class ArchiverTest {
     long trimmed = SlotTrim.append(storage, own.parentSlots(), own, 1);
     watermark.advance(SlotTrim.append(storage, other.parentSlots(), other, 2));
     storage.log().flush();
+    Files.delete(directory.resolve("backup-repository")); // as a conversion to shard 1 does
     Archiver first = archiver(watermark, HOME, 1);
     first.turn();
     turnClock.advanceMs(1);
@@ -199,6 +200,24 @@ final class ArchiverTest {
     assertCompleteAfterMounting(away);
   }
 
+  @Test
+  void rebootedMemberWaitsForAnUnmountedRepository(@TempDir Path away) throws IOException {
+    Path place = unmount(away);
+    archiver = archiver(watermark, "rebooted");
+    writeAndArchive();
+    assertThat(place).isEmptyDirectory();
+    assertThat(archiver.facts().error()).contains("mounted");
+    assertCompleteAfterMounting(away);
+  }
+
+  @Test
+  void anotherRepositoryIsUsedAtOnce(@TempDir Path other) throws IOException {
+    store = new FolderStore(other);
+    archiver = archiver(watermark);
+    writeAndArchive();
+    assertThat(history().last().sequence()).isEqualTo(watermark.committedSequence());
+  }
+
   private Path unmount(Path away) throws IOException {
     Path place = Path.of(store.place());
     Files.move(place, away.resolve("volume"));
@@ -238,6 +257,7 @@ final class ArchiverTest {
         shard,
         primacy,
         claim,
+        new KnownRepository(new FolderStore(directory), store.place()),
         () -> INTERVAL_MS,
         () -> Long.MAX_VALUE / 2,
         () -> MAP);

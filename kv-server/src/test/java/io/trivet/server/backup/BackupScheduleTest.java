@@ -28,12 +28,16 @@ final class BackupScheduleTest {
 
   private final SettableClock clock = new SettableClock();
   private final SplittableRandom random = new SplittableRandom(1);
-  private final Repository repository = new Repository(new MemoryStore());
+  private final MemoryStore directory = new MemoryStore();
   private final SimMember member = new SimMember();
+  private Repository repository = new Repository(new MemoryStore());
+  private String place = "/backups";
   private BackupSchedule schedule = schedule(3);
   private boolean isFailing;
   private int attempts;
   private long skewMs;
+
+  BackupScheduleTest() throws IOException {}
 
   @Test
   void backsUpAtOnceAndThenHourlyAcrossRestarts() throws IOException {
@@ -234,9 +238,42 @@ final class BackupScheduleTest {
     assertThat(schedule.failures()).as("of pruning").isEqualTo(2);
   }
 
-  private BackupSchedule schedule(int keep) {
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true"})
+  void emptiedDirectoryGetsNoBackupForTenMinutes(boolean wasPrimary, boolean restarts)
+      throws IOException {
+    member.isActive = wasPrimary;
+    backUp();
+    assertThat(attemptsIn(1)).isZero();
+    member.isActive = true;
+    for (int outage = 0; outage < 2; outage++) {
+      repository = new Repository(new MemoryStore());
+      schedule = restarts ? schedule(3) : schedule;
+      assertThat(attemptsIn(10)).isZero();
+      assertThat(schedule.error()).contains("mounted");
+      assertThat(attemptsIn(1)).isOne();
+    }
+  }
+
+  @Test
+  void anotherDirectoryAndAnEmptiedBucketAreUsedAtOnce() throws IOException {
+    for (String next : List.of("/backups", "/other", "s3://bucket", "s3://bucket")) {
+      place = next;
+      repository = new Repository(new MemoryStore());
+      schedule = schedule(3);
+      assertThat(attemptsIn(1)).isOne();
+    }
+  }
+
+  private BackupSchedule schedule(int keep) throws IOException {
     return new BackupSchedule(
-        repository::store, _ -> backUp(), member, 60 * MINUTE_MS, keep, clock);
+        () -> repository.store(),
+        new KnownRepository(directory, place),
+        _ -> backUp(),
+        member,
+        60 * MINUTE_MS,
+        keep,
+        clock);
   }
 
   private BackupManifest backUp() throws IOException {

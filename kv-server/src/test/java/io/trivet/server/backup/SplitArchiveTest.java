@@ -142,9 +142,10 @@ final class SplitArchiveTest {
     CommitWatermark committed = new CommitWatermark(storage.log().flush(), ReleasePermit.ALWAYS);
     Primacy primacy = new Primacy(storage, committed, ReleasePermit.ALWAYS, () -> true, clock);
     ArchiveClaim claim = new ArchiveClaim(new FolderStore(root), "here", clock);
+    KnownRepository known = new KnownRepository(new FolderStore(root), "");
     Archiver archiver =
         new Archiver(
-            repository::store, shard, primacy, claim, () -> 1_000, () -> 1L << 30, () -> "");
+            repository::store, shard, primacy, claim, known, () -> 1_000, () -> 1L << 30, () -> "");
     archiver.turn();
     assertThat(archiver.facts().error()).isEmpty();
   }

@@ -120,7 +120,7 @@ final class DirectoryConversionTest {
 
   private SimDisk standalone() {
     SimDisk disk = new SimDisk(random);
-    for (List<String> names : List.of(MOVED, KEPT, List.of("last-backup"))) {
+    for (List<String> names : List.of(MOVED, KEPT, List.of("last-backup", "backup-repository"))) {
       names.forEach(name -> disk.put(name, name.getBytes(UTF_8)));
     }
     return disk;

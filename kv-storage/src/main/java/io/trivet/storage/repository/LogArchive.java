@@ -37,6 +37,11 @@ public final class LogArchive {
     this.store = store;
   }
 
+  /// Whether no shard has a timeline. A corrupt one counts too.
+  public boolean isEmpty() throws IOException {
+    return store.list(HISTORIES).stream().noneMatch(ID.asMatchPredicate());
+  }
+
   /// The histories of all shards.
   public List<History> histories() throws IOException {
     return histories(_ -> true);
