@@ -215,7 +215,8 @@ public final class BackupSchedule {
             .filter(each -> !misdated.contains(each.getKey()))
             .mapToLong(Map.Entry::getValue)
             .reduce(misdatedStartMs, Math::max);
-    long remainingMs = lastMs == 0 ? 0 : lastMs + everyMs - nowMs;
+    boolean isFirst = lastMs == 0 || member.restore() == ScheduleGuard.Restore.REPLACES_ORIGINAL;
+ long remainingMs = isFirst ? 0 : lastMs + everyMs - nowMs;
     if (remainingMs > 0 && !hasGap(repository, lastMs, nowMs)) {
       return Math.min(CHECK_MS, remainingMs);
     }

@@ -1,5 +1,8 @@
 package io.trivet.server.backup;
 
+import io.trivet.storage.repository.FrameMark;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.commit.CommitWatermark;
@@ -124,6 +127,27 @@ final class ArchiverTest {
       copy.turn();
       assertThat(history().last().sequence()).isLessThan(watermark.committedSequence());
     }
+  }
+
+    @ParameterizedTest
+  @CsvSource({"false, 1", "true, 3"})
+  void aRestoredMemberContinuesOnlyTheNewestTimeline(boolean hasFork, int timelines) throws IOException {
+    LogArchive archive = new LogArchive(store);
+    if (hasFork) {
+      long timeMs = history().reachMs() + 1;
+      FrameMark foreign = new FrameMark(0, history().last().sequence(), 7, 0, timeMs);
+      archive.publish(new History(History.newId(0, timeMs, new Random(1)), timeMs, timeMs, foreign, List.of()));
+    }
+    ArchiveClaim.markRestored(directory);
+    archiver = archiver(watermark);
+
+    for (int turn = 0; turn < 6; turn++) {
+      turnClock.advanceMs(INTERVAL_MS);
+      writeAndArchive();
+    }
+
+    assertThat(archive.histories()).hasSize(timelines);
+    assertThat(archive.histories().getLast().last().sequence()).isEqualTo(watermark.committedSequence());
   }
 
   @Test

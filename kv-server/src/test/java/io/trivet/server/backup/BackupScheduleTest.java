@@ -146,6 +146,13 @@ final class BackupScheduleTest {
     assertThat(repository.store().list("holds")).isEmpty();
   }
 
+    @Test
+  void restoredDataIsBackedUpAtOnce() throws IOException {
+    commit(clock.wallMs() - MINUTE_MS);
+    member.restore = Restore.REPLACES_ORIGINAL;
+    assertThat(attemptsIn(10)).isOne();
+  }
+
   @Test
   void restoreThatOwnsTheArchiveEndsASuspension() throws IOException {
     commit(clock.wallMs());
@@ -282,7 +289,11 @@ final class BackupScheduleTest {
       putChunk();
       throw new IOException("no primary");
     }
-    member.lastBackupMs = clock.wallMs() + skewMs;
+        member.lastBackupMs = clock.wallMs() + skewMs;
+    if (member.restore == Restore.REPLACES_ORIGINAL) {
+      member.restore = Restore.NONE;
+    }
+
     return commit(member.lastBackupMs);
   }
 
