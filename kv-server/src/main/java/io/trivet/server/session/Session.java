@@ -520,8 +520,11 @@ public final class Session implements SessionAccess, Subscriber {
     countError(error);
   }
 
-  /// Counts an error that is part of an answer.
+  /// Counts an error that is part of an answer, unless a forwarding node will retry the request.
   public void countError(String text) {
+    if (entrance() == Entrance.PEER && CommandError.isOfRole(text)) {
+      return;
+    }
     String code = ErrorCode.of(text);
     if (ErrorCode.isOfServer(code)) {
       server().statistics().errors().record(code);

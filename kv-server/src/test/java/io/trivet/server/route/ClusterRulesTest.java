@@ -181,6 +181,21 @@ final class ClusterRulesTest {
   }
 
   @Test
+  void errorStatisticsOmitRefusalsThatAnotherNodeRetries() {
+    assertThat(port.node().connect(Entrance.PEER).ask("GET")).startsWith("-ERR");
+    port.node().group().becomeStandby("n2");
+    port.hear("n1", 2);
+    port.hear("n2", 2, 1, 2);
+    assertThat(port.node().connect(Entrance.PEER).ask("DBSIZE")).startsWith(DOWN);
+    assertThat(port.node().connect(Entrance.PEER).ask("GET", "bar")).startsWith(MOVED_1);
+    assertThat(client.ask("GET", "bar")).startsWith(MOVED_1);
+
+    assertThat(client.ask("INFO", "errorstats"))
+        .doesNotContain("CLUSTERDOWN")
+        .contains("errorstat_ERR:count=1", "errorstat_MOVED:count=1");
+  }
+
+  @Test
   void executesATransactionWhereAllItsKeysAre() {
     client.ask("MULTI");
     client.ask("SET", "bar", "1");
