@@ -81,7 +81,8 @@ record ConversionPlan(
     byte[] id = new byte[ID_BYTES];
     new SecureRandom().nextBytes(id);
     List<MapNode> nodes = founders.stream().map(Founder::node).toList();
-    FirstMap first = new FirstMap(HexFormat.of().formatHex(id), nodes, settings);
+    FirstMap first =
+        new FirstMap(HexFormat.of().formatHex(id), nodes, settings, Founder.refusing(founders));
     ClusterMap map;
     try {
       map = group == null ? first.fromNode(source.id(), copies) : ofGroup(first, survey, group);
@@ -124,7 +125,8 @@ record ConversionPlan(
               source.port(),
               node(source, zone, survey.group()),
               withDirectivesOf(primary, source.settings()),
-              null));
+              null,
+              /* refusesPromotion= */ false));
     }
     founders.addAll(SideBySide.require(survey.added(), added -> founder(added, primary)));
     return founders;
@@ -149,7 +151,7 @@ record ConversionPlan(
     OF_SOURCES.forEach(settings::remove);
 
     MapNode node = asked.node().withShardPorts((int) added.number("shard-ports"));
-    return new Founder(added.port(), node, settings, null);
+    return new Founder(added.port(), node, settings, null, asked.refusesPromotion());
   }
 
   /// Clients keep the behaviour of the node that serves them now.

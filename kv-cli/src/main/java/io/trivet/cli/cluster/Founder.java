@@ -13,7 +13,9 @@ import io.trivet.server.web.JoinClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A node that is to be in a new cluster, as it was when it was asked.
@@ -22,8 +24,13 @@ import org.jspecify.annotations.Nullable;
 /// @param node as it will stand in the map
 /// @param settings that it would have a new map carry, by name
 /// @param map that it has already; null if it waits for one
+/// @param refusesPromotion with `replica-priority 0` or `cluster-replica-no-failover yes`
 record Founder(
-    ClientPort port, MapNode node, Map<String, String> settings, @Nullable ClusterMap map) {
+    ClientPort port,
+    MapNode node,
+    Map<String, String> settings,
+    @Nullable ClusterMap map,
+    boolean refusesPromotion) {
   private static final int TIMEOUT_MS = 2_000;
 
   /// Longer than a busy disk takes to sync a page.
@@ -47,7 +54,16 @@ record Founder(
         settings.put(words[0], words[1]);
       }
     }
-    return new Founder(port, node(port, lines[0]), settings, map(port));
+    boolean refusesPromotion = List.of(lines).contains(JoinClient.NO_FAILOVER);
+    return new Founder(port, node(port, lines[0]), settings, map(port), refusesPromotion);
+  }
+
+  /// The nodes that refuse promotion.
+  static Set<NodeId> refusing(List<Founder> founders) {
+    return founders.stream()
+        .filter(Founder::refusesPromotion)
+        .map(each -> each.node().id())
+        .collect(Collectors.toSet());
   }
 
   /// Whether it agrees now to a cluster that no operator has asked for.

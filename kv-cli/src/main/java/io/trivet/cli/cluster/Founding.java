@@ -194,7 +194,10 @@ record Founding(List<Founder> founders, ClusterMap map) {
     try {
       map =
           new FirstMap(
-                  HexFormat.of().formatHex(id), nodes, SharedSettings.withDefaultRules(founders))
+                  HexFormat.of().formatHex(id),
+                  nodes,
+                  SharedSettings.withDefaultRules(founders),
+                  Founder.refusing(founders))
               .empty(
                   Objects.requireNonNullElse(shards, nodes.size()),
                   Objects.requireNonNullElse(copies, ClusterMap.DEFAULT_COPIES));

@@ -116,7 +116,9 @@ record RestoreRun(Founding founding, @Nullable RestorePlan plan) {
     }
     ClusterMap map;
     try {
-      map = FirstMap.relocated(archived, SideBySide.ask(nodes, Founder::nodeWithPorts));
+      map =
+          FirstMap.relocated(
+              archived, SideBySide.ask(nodes, Founder::nodeWithPorts), Founder.refusing(nodes));
     } catch (PlacementException e) {
       throw new IOException("the shards do not fit these nodes: " + e.getMessage(), e);
     }

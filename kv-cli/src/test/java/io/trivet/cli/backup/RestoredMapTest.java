@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -170,7 +171,7 @@ final class RestoredMapTest {
                     new NodeAddress(name, 7000),
                     new NodeAddress(name, 17000)))
             .toList();
-    return SlotCoverage.decode(MapText.encode(FirstMap.relocated(map, nodes)));
+    return SlotCoverage.decode(MapText.encode(FirstMap.relocated(map, nodes, Set.of())));
   }
 
   private static ClusterMap splitTwice() throws IOException {

@@ -11,6 +11,7 @@ import io.trivet.cli.resp.ServerAddress;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapShard;
 import io.trivet.server.node.TestCluster;
 import io.trivet.server.web.JoinClient;
 import java.io.IOException;
@@ -179,6 +180,37 @@ final class AutoJoinTest {
         kv("rebalance", port(1).address().toString(), "--yes") == 0
             && !Lookout.through(port(1)).look().picture().contains("no automatic failover"));
     assertKeys();
+  }
+
+  @Tag("servers")
+  @Test
+  void nodeThatRefusesPromotionOnlyVotesInANewCluster() throws IOException {
+    cluster.start(1, "cluster-replica-no-failover yes");
+    cluster.start(2);
+    cluster.start(3);
+    ClusterMap planned = Founding.of(all().mapToObj(this::port).toList(), null, null).map();
+    assertThat(planned.shards()).map(MapShard::voters).containsOnly(List.of(new NodeId("n1")));
+  }
+
+  @Tag("servers")
+  @Test
+  void shardThatLostAllItsVolumesIsRecoveredWithItsWritePolicy() throws IOException {
+    size = 4;
+    Founding.of(plan().founders().stream().map(Founder::port).toList(), 1, null).adopt();
+    awaitWhole();
+    port(1).call(10_000, "CONFIG", "SET", "appendfsync", "always", "min-in-sync", "2");
+    await(() -> map(4).settings().containsKey("policy-1"));
+    IntStream.of(1, 2, 3).parallel().forEach(cluster::stop);
+    for (int node = 1; node <= 3; node++) {
+      Files.move(cluster.directory(node), cluster.home(node).resolve("lost"));
+    }
+    start(1, 2, 3);
+
+    String address = port(4).address().toString();
+    await(() -> kv("recover", address, "--yes") == 0 || kv("status", address) == 0);
+    awaitWhole();
+    assertThat(port(1).call(10_000, "INFO", "replication").text()).contains("min_in_sync:2");
+    assertThat(port(1).call(10_000, "CONFIG", "GET", "appendfsync").toString()).contains("always");
   }
 
   private void awaitCopyOnFourthNode() throws IOException {

@@ -101,7 +101,9 @@ final class RosterDriver {
     if (shard != null) {
       long inSyncMs = preferred == null ? 0 : (nowNs - preferredSinceNs) / AgentTimes.ns(1);
       boolean isSettled = isDone || isSettled(shard.roster());
-      status = new RosterStatus(shard, isSettled, next, inSyncMs, config.at().version());
+      status =
+          new RosterStatus(
+              shard, isSettled, next, inSyncMs, config.at().version(), config.policy());
     }
     return next;
   }

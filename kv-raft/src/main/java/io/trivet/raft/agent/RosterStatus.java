@@ -1,5 +1,6 @@
 package io.trivet.raft.agent;
 
+import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.ShardState;
 import io.trivet.raft.group.RosterStep;
 
@@ -11,9 +12,11 @@ import io.trivet.raft.group.RosterStep;
 /// @param step what the primary is doing or waiting for
 /// @param preferredInSyncMs for how long, in this epoch, the preferred copy has been in sync
 /// @param configVersion of `shard`; it orders the reports of different primaries
+/// @param policy committed
 public record RosterStatus(
     ShardState shard,
     boolean isSettled,
     RosterStep step,
     long preferredInSyncMs,
-    long configVersion) {}
+    long configVersion,
+    CommitPolicy policy) {}

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -23,19 +24,30 @@ public final class FirstMap {
   private final String clusterId;
   private final List<MapNode> nodes;
   private final SortedMap<String, String> settings;
+  private final Set<NodeId> refusing;
 
   /// What all first maps have.
   ///
   /// @param settings with the peer version that all the nodes know
   public FirstMap(String clusterId, List<MapNode> nodes, SortedMap<String, String> settings) {
+    this(clusterId, nodes, settings, Set.of());
+  }
+
+  /// The same if some of the nodes refuse promotion.
+  public FirstMap(
+      String clusterId,
+      List<MapNode> nodes,
+      SortedMap<String, String> settings,
+      Set<NodeId> refusing) {
     this.clusterId = clusterId;
     this.nodes = List.copyOf(nodes);
     this.settings = new TreeMap<>(settings);
+    this.refusing = Set.copyOf(refusing);
   }
 
   /// Of an empty cluster; in format 1 below peer version 3.
   public ClusterMap empty(int shards, int copies) throws PlacementException {
-    List<MapShard> placed = Placement.of(nodes, shards, copies);
+    List<MapShard> placed = Placement.of(nodes, shards, copies, refusing);
     ClusterMap map = base(placed);
     if (map.peerVersion() < PeerVersions.WITH_ROSTER && copies == ClusterMap.DEFAULT_COPIES) {
       List<MapNode> plain = nodes.stream().map(node -> node.withShardPorts(0)).toList();
@@ -50,7 +62,7 @@ public final class FirstMap {
     MapNode node = node(source);
     sourceFirst.remove(node);
     sourceFirst.addFirst(node);
-    return elastic(Placement.of(sourceFirst, 1, copies), "--from");
+    return elastic(List.of(Placement.around(node, sourceFirst, copies, refusing)), "--from");
   }
 
   /// Of a cluster whose only shard is a standalone group, with its id and its members.
@@ -168,14 +180,16 @@ public final class FirstMap {
   }
 
   /// The map of a restored cluster on any nodes. The shards keep their members if the nodes have
-  /// the same names and zones, and are placed anew otherwise.
+  /// the same names and zones and those members can fail over, and are placed anew otherwise.
   ///
   /// @param map from [#restored]
-  public static ClusterMap relocated(ClusterMap map, List<MapNode> nodes)
+  /// @param refusing the nodes that refuse promotion
+  public static ClusterMap relocated(ClusterMap map, List<MapNode> nodes, Set<NodeId> refusing)
       throws PlacementException {
     Placement.checkNodes(nodes);
-    List<MapShard> shards =
-        zones(nodes).equals(zones(map.nodes())) ? map.shards() : placedOn(nodes, map);
+    boolean keepsMembers =
+        zones(nodes).equals(zones(map.nodes())) && !Placement.blocksFailover(map, refusing);
+    List<MapShard> shards = keepsMembers ? map.shards() : placedOn(nodes, map, refusing);
     List<NodeId> keepers = Placement.keepers(nodes);
     if (!map.isElastic()) {
       List<MapNode> plain = nodes.stream().map(node -> node.withShardPorts(0)).toList();
@@ -195,10 +209,10 @@ public final class FirstMap {
     return nodes.stream().collect(Collectors.toMap(MapNode::id, MapNode::zone));
   }
 
-  private static List<MapShard> placedOn(List<MapNode> nodes, ClusterMap map)
+  private static List<MapShard> placedOn(List<MapNode> nodes, ClusterMap map, Set<NodeId> refusing)
       throws PlacementException {
     List<MapShard> placed = new ArrayList<>();
-    for (MapShard model : Placement.of(nodes, map.shards().size(), map.copies())) {
+    for (MapShard model : Placement.of(nodes, map.shards().size(), map.copies(), refusing)) {
       MapShard shard = map.shards().get(placed.size());
       placed.add(founding(model, shard.number(), shard.groupId(), shard.slots()));
     }

@@ -19,19 +19,23 @@ import java.util.stream.Collectors;
 /// The members of a shard are on three nodes, and where zones are named in three zones. Primaries
 /// are dealt out evenly. Standbys are, too, and those of one node's shards go to different nodes,
 /// so that the load of a node that died is shared by the others.
+///
+/// As in the [Balancer], two promotable copies count before evenness (ADR 0178).
 public final class Placement {
   private static final int MEMBERS = MapShard.MEMBERS;
   private static final int FEW_KEEPERS = 3;
   private static final int MANY_KEEPERS = 5;
 
   private final List<MapNode> nodes;
+  private final Set<NodeId> refusing;
   private final Map<NodeId, Integer> primaries = new HashMap<>();
   private final Map<NodeId, Integer> standbys = new HashMap<>();
   private final Map<NodeId, Integer> voters = new HashMap<>();
   private final Map<List<NodeId>, Integer> pairs = new HashMap<>();
 
-  private Placement(List<MapNode> nodes) {
+  private Placement(List<MapNode> nodes, int copies, Set<NodeId> refusing) {
     this.nodes = nodes;
+    this.refusing = avoided(nodes, copies, refusing);
   }
 
   /// Spreads all slots over so many shards, and these over the nodes.
@@ -40,17 +44,47 @@ public final class Placement {
   /// @throws PlacementException if the nodes or their zones are too few
   public static List<MapShard> of(List<MapNode> nodes, int shards, int copies)
       throws PlacementException {
+    return of(nodes, shards, copies, Set.of());
+  }
+
+  /// The same if some of the nodes refuse promotion.
+  static List<MapShard> of(List<MapNode> nodes, int shards, int copies, Set<NodeId> refusing)
+      throws PlacementException {
     checkNodes(nodes);
     checkCopies(copies);
     if (shards < 1 || shards > SlotRange.SLOTS) {
       throw new PlacementException("from 1 to " + SlotRange.SLOTS + " shards, not " + shards);
     }
-    Placement placement = new Placement(nodes);
+    Placement placement = new Placement(nodes, copies, refusing);
+    List<MapNode> candidates = placement.primaryCandidates();
     List<MapShard> placed = new ArrayList<>(shards);
     for (int i = 0; i < shards; i++) {
-      placed.add(placement.place(i + 1, slots(i, shards), copies));
+      MapNode primary = Collections.min(candidates, by(placement.primaries));
+      placed.add(placement.place(i + 1, slots(i, shards), primary, copies));
     }
     return placed;
+  }
+
+  /// One shard with all slots, whose primary is given.
+  static MapShard around(MapNode primary, List<MapNode> nodes, int copies, Set<NodeId> refusing)
+      throws PlacementException {
+    checkNodes(nodes);
+    checkCopies(copies);
+    return new Placement(nodes, copies, refusing).place(1, slots(0, 1), primary, copies);
+  }
+
+  /// Whether nodes that refuse promotion leave a shard with fewer than two promotable copies.
+  static boolean blocksFailover(ClusterMap map, Set<NodeId> refusing) {
+    Set<NodeId> avoided = avoided(map.nodes(), map.copies(), refusing);
+    return !avoided.isEmpty()
+        && map.shards().stream()
+            .anyMatch(
+                shard -> shard.copies().stream().filter(n -> !avoided.contains(n)).count() < 2);
+  }
+
+  /// No placement helps if shards have no standby, or if all nodes refuse promotion.
+  private static Set<NodeId> avoided(List<MapNode> nodes, int copies, Set<NodeId> refusing) {
+    return copies < 2 || refusing.size() == nodes.size() ? Set.of() : refusing;
   }
 
   /// The voters of a new map, in the order of the nodes: five if no zone gets more than two of
@@ -125,16 +159,31 @@ public final class Placement {
     return (int) Math.round((double) SlotRange.SLOTS * index / shards);
   }
 
-  private MapShard place(int number, SlotRange slots, int copies) {
-    MapNode first = least(_ -> true, by(primaries));
+  /// If only one node or zone is promotable, it is needed for the standbys.
+  private List<MapNode> primaryCandidates() {
+    List<MapNode> promotable = nodes.stream().filter(node -> !refuses(node)).toList();
+    MapNode one = promotable.getFirst();
+    return promotable.stream().anyMatch(one::isApartFrom)
+        ? promotable
+        : nodes.stream().filter(one::isApartFrom).toList();
+  }
+
+  private boolean refuses(MapNode node) {
+    return refusing.contains(node.id());
+  }
+
+  private MapShard place(int number, SlotRange slots, MapNode first, int copies) {
     MapNode second =
         least(
             first::isApartFrom,
-            by(standbys)
+            Comparator.comparing(this::refuses)
+                .thenComparing(by(standbys))
                 .thenComparing(node -> pairs.getOrDefault(List.of(first.id(), node.id()), 0))
                 .thenComparing(by(primaries))
                 .thenComparingInt(node -> distance(first, node)));
-    MapNode voter = least(node -> node.isApartFrom(first) && node.isApartFrom(second), by(voters));
+    Comparator<MapNode> load =
+        refusing.isEmpty() ? by(voters) : Comparator.comparingInt(this::members);
+    MapNode voter = least(node -> node.isApartFrom(first) && node.isApartFrom(second), load);
     primaries.merge(first.id(), 1, Integer::sum);
     standbys.merge(second.id(), 1, Integer::sum);
     voters.merge(voter.id(), 1, Integer::sum);
@@ -142,6 +191,13 @@ public final class Placement {
     List<NodeId> all = List.of(first.id(), second.id(), voter.id());
     return MapShard.of(
         number, List.of(slots), all.subList(0, copies), all.subList(copies, MEMBERS));
+  }
+
+  private int members(MapNode node) {
+    NodeId id = node.id();
+    return primaries.getOrDefault(id, 0)
+        + standbys.getOrDefault(id, 0)
+        + voters.getOrDefault(id, 0);
   }
 
   private static Comparator<MapNode> by(Map<NodeId, Integer> counts) {

@@ -1,6 +1,5 @@
 package io.trivet.raft.map;
 
-import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.InSyncSet;
@@ -13,11 +12,9 @@ import io.trivet.raft.RosterEntry;
 import io.trivet.raft.ShardMember;
 import io.trivet.raft.ShardState;
 import io.trivet.raft.SlotRange;
-import io.trivet.raft.WritePolicy;
 import io.trivet.raft.group.RebuildRule;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
@@ -63,6 +60,7 @@ public record ShardRebuild(ClusterMap map, MapShard shard, NodeId survivor) {
   ///   its slots, and any other is barred
   public GroupConfig rebuilt(GroupConfig last, boolean isChildBootstrapped) {
     GroupConfig next = RebuildRule.rebuilt(last.epoch() == 0 ? unknown() : last);
+    next = next.withPolicy(PolicySettings.reconciled(map, shard.number(), next.policy()));
     List<ShardMember> newer = newerMembers(last);
     if (!newer.isEmpty()) {
       next = withMembers(next, newer);
@@ -85,16 +83,8 @@ public record ShardRebuild(ClusterMap map, MapShard shard, NodeId survivor) {
     return next.withShard(new ShardState(state.roster(), range, null, lastChild));
   }
 
-  /// The shard's policy is lost with its quorum, so it starts with that of the cluster's creation.
   private GroupConfig unknown() {
-    Map<String, String> settings = map.settings();
-    CommitPolicy policy =
-        new CommitPolicy(
-            "primary".equals(settings.get("write-policy"))
-                ? WritePolicy.PRIMARY
-                : WritePolicy.IN_SYNC,
-            "always".equals(settings.get("appendfsync")) ? AckLevel.SYNCED : AckLevel.WRITTEN,
-            "2".equals(settings.get("min-in-sync")) ? 2 : 1);
+    CommitPolicy policy = PolicySettings.policy(map, shard.number());
     List<Member> copies =
         newerMembers(GroupConfig.NONE).stream()
             .filter(ShardMember::hasCopy)

@@ -5,9 +5,16 @@ import static io.trivet.raft.map.SimCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.raft.AckLevel;
+import io.trivet.raft.CommitPolicy;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
+import io.trivet.raft.WritePolicy;
+import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -32,6 +39,67 @@ final class FirstMapTest {
     assertThat(firstMap(nodes).empty(40, 1).shards())
         .allMatch(s -> s.placement().stream().allMatch(each -> each.portOffset() <= 16));
     assertThatThrownBy(() -> firstMap(nodes).empty(60, 2)).hasMessageContaining("16 shard ports");
+  }
+
+  @Test
+  void everyShardHasAPromotableStandbyIfAnyNodeIsPromotable() throws PlacementException {
+    for (List<MapNode> nodes :
+        List.of(SampleMap.nodes(5), SampleMap.nodes("a", "a", "b", "b", "c"))) {
+      for (long subset = 0; subset < 31; subset++) {
+        Set<NodeId> refusing = new HashSet<>();
+        BitSet.valueOf(new long[] {subset}).stream().forEach(i -> refusing.add(node(i + 1)));
+        for (int copies = 2; copies <= 3; copies++) {
+          ClusterMap created = firstMapWith(nodes, refusing).empty(7, copies);
+          ClusterMap restored =
+              FirstMap.relocated(firstMap(nodes).empty(7, copies), nodes, refusing);
+          assertThat(List.of(created, restored))
+              .as("%s refuse", refusing)
+              .flatMap(ClusterMap::shards)
+              .noneMatch(shard -> refusing.containsAll(shard.copies().stream().skip(1).toList()));
+        }
+      }
+    }
+  }
+
+  @Test
+  void refusalsThatNoPlacementHelpsChangeNothing() throws PlacementException {
+    List<MapNode> nodes = SampleMap.nodes(3);
+    assertThat(firstMapWith(nodes, Set.of(node(1))).empty(3, 1).shards())
+        .isEqualTo(firstMap(nodes).empty(3, 1).shards());
+    assertThat(firstMapWith(nodes, Set.of(node(1), node(2), node(3))).empty(3, 2).shards())
+        .isEqualTo(firstMap(nodes).empty(3, 2).shards());
+  }
+
+  @Test
+  void convertedNodeStaysPrimaryAndGetsAPromotableStandby() throws PlacementException {
+    List<MapNode> nodes = SampleMap.nodes(3);
+    assertThat(firstMapWith(nodes, Set.of(node(2))).fromNode(node(1), 2).shard(1).copies())
+        .containsExactly(node(1), node(3));
+    assertThat(
+            firstMapWith(nodes, Set.of(node(2), node(3))).fromNode(node(1), 2).shard(1).preferred())
+        .isEqualTo(node(1));
+  }
+
+  @Test
+  void restoredShardGetsTheSaferOfItsOwnPolicyAndThatOfShard1() throws PlacementException {
+    List<MapNode> nodes = SampleMap.nodes(3);
+    CommitPolicy synced = new CommitPolicy(WritePolicy.IN_SYNC, AckLevel.SYNCED, 1);
+    ClusterMap live = PolicySettings.record(firstMap(nodes).empty(3, 2), Map.of(2, synced));
+    ClusterMap archived =
+        PolicySettings.copy(Map.of("appendfsync", "no", "min-in-sync", "2"), live);
+    ClusterMap restored = FirstMap.relocated(archived, nodes, Set.of());
+
+    assertThat(PolicySettings.ofShard(restored, 2))
+        .containsEntry("appendfsync", "always")
+        .containsEntry("min-in-sync", "2");
+    assertThat(PolicySettings.ofShard(restored, 3))
+        .containsEntry("appendfsync", "no")
+        .containsEntry("min-in-sync", "2");
+  }
+
+  private static FirstMap firstMapWith(List<MapNode> nodes, Set<NodeId> refusing) {
+    return new FirstMap(
+        SampleMap.CLUSTER, nodes, new TreeMap<>(Map.of(ClusterMap.PEER_VERSION, "3")), refusing);
   }
 
   @Test

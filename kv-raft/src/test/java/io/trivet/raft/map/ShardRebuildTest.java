@@ -3,13 +3,17 @@ package io.trivet.raft.map;
 import static io.trivet.raft.map.SimCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.raft.AckLevel;
+import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.Configs;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.WritePolicy;
 import io.trivet.raft.group.RebuildRule;
 import io.trivet.raft.group.RetentionRule;
 import io.trivet.raft.group.RetentionRule.Retention;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +88,25 @@ final class ShardRebuildTest {
 
     assertThat(RetentionRule.ofCopy(rebuilt(former, false).roster(), former, 0))
         .isEqualTo(Retention.KEEP);
+  }
+
+  @Test
+  void recordedPolicyOutlivesAStaleSurvivorAndAllMembers() {
+    CommitPolicy strict = new CommitPolicy(WritePolicy.IN_SYNC, AckLevel.SYNCED, 2);
+    cluster.map = PolicySettings.record(cluster.map, Map.of(1, strict));
+    assertThat(PolicySettings.record(cluster.map, Map.of(1, strict))).isNull();
+
+    assertThat(rebuilt(node(1), false).policy()).isEqualTo(strict);
+    last = GroupConfig.NONE;
+    assertThat(rebuilt(node(1), false).policy()).isEqualTo(strict);
+  }
+
+  @Test
+  void staleRecordDoesNotWeakenThePolicyOfTheSurvivor() {
+    CommitPolicy weak = new CommitPolicy(WritePolicy.PRIMARY, AckLevel.WRITTEN, 1);
+    cluster.map = PolicySettings.record(cluster.map, Map.of(1, weak));
+
+    assertThat(rebuilt(node(1), false).policy()).isEqualTo(CommitPolicy.DEFAULT);
   }
 
   private GroupConfig rebuilt(NodeId survivor, boolean isChildBootstrapped) {

@@ -266,9 +266,10 @@ final class ClusterNode implements ServingPart, MapAccess {
   public String self() {
     String consent =
         autoJoin.mayBootstrap() && !uploads.isPending() ? "\n" + JoinClient.MAY_BOOTSTRAP : "";
+    String refusal = ClusterOptions.failsOver(config) ? "" : "\n" + JoinClient.NO_FAILOVER;
     return maps.wantedSettings().entrySet().stream()
         .map(setting -> "\n" + setting.getKey() + " " + setting.getValue())
-        .collect(Collectors.joining("", addresses.describe(), consent));
+        .collect(Collectors.joining("", addresses.describe(), consent + refusal));
   }
 
   @Override

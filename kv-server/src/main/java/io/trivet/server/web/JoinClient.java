@@ -17,6 +17,10 @@ public interface JoinClient {
   /// release takes it for a setting. Persistent: never change, never reuse.
   String MAY_BOOTSTRAP = "may-bootstrap";
 
+  /// The line of CLUSTER SELF, also without a value, of a node that replaces no failed primary.
+  /// Persistent: never change, never reuse.
+  String NO_FAILOVER = "no-failover";
+
   /// The listed nodes, and how to log in to them.
   ///
   /// @param tls null for plain text

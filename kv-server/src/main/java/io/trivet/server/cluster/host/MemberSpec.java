@@ -8,6 +8,7 @@ import io.trivet.raft.map.MapMember;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MemberRole;
+import io.trivet.raft.map.PolicySettings;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param portOffset of its client port above the node port; 0 if the map gives it no port
 /// @param members that the map lists, joining and leaving ones included, and `self`
 /// @param copyVersion the configuration version that gave it its copy; 0 without one
-/// @param settings of the cluster map
+/// @param settings of the cluster map, with this shard's policy
 /// @param intent null while the shard can have no roster
 /// @param required the role that the node needs this member in to be ready; `NONE` while it moves
 ///   in or out or changes its role
@@ -68,7 +69,7 @@ public record MemberSpec(
         List.copyOf(members),
         bootstrap(shard, node),
         stored.hasCopy() ? stored.copyVersion() : 0,
-        map.settings(),
+        PolicySettings.ofShard(map, shard.number()),
         map.intent(shard),
         isSettled ? shard.wantedRole(node) : MemberRole.NONE,
         stored.hasCopy()

@@ -1,6 +1,7 @@
 package io.trivet.server.cluster.leader;
 
 import io.trivet.raft.Cadence;
+import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.agent.AgentScheduler;
@@ -11,6 +12,7 @@ import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.NodeStatus;
 import io.trivet.raft.map.Observations;
 import io.trivet.raft.map.Planner;
+import io.trivet.raft.map.PolicySettings;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.NodeTalk;
 import io.trivet.server.cluster.leader.ControlMessage.Answer;
@@ -19,6 +21,7 @@ import io.trivet.server.cluster.leader.ControlMessage.Report;
 import io.trivet.server.cluster.leader.ControlMessage.Request;
 import io.trivet.server.view.ChangeReply;
 import io.trivet.server.view.ChangeReply.Kind;
+import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -145,7 +148,9 @@ public final class ControlPlane {
       case Poll _ -> {
         leader = from;
         polledNs = thread.nowNs();
-        send(from, report());
+        List<LocalNode.Primary> primaries = local.primaries();
+        send(from, report(primaries));
+        recordPolicies(primaries);
       }
       case Report report -> {
         if (loop != null) {
@@ -157,10 +162,10 @@ public final class ControlPlane {
     }
   }
 
-  private Report report() {
+  private Report report(List<LocalNode.Primary> primaries) {
     ClusterMap map = map();
     List<ShardReport> shards = new ArrayList<>();
-    for (LocalNode.Primary primary : local.primaries()) {
+    for (LocalNode.Primary primary : primaries) {
       MapShard shard = map.shard(primary.shard());
       Map<NodeId, Long> missingMs = new HashMap<>();
       for (NodeId member : shard == null ? List.<NodeId>of() : shard.members()) {
@@ -172,6 +177,22 @@ public final class ControlPlane {
       shards.add(ShardReport.of(table.self(), primary, missingMs));
     }
     return new Report(local.capacity(), shards);
+  }
+
+  /// Keeps each shard's policy in the map, where it outlives the shard's quorum. The next poll
+  /// repeats a refused proposal. A primary that is known to be replaced proposes nothing.
+  private void recordPolicies(List<LocalNode.Primary> primaries) {
+    Map<Integer, CommitPolicy> policies = new HashMap<>();
+    for (LocalNode.Primary primary : primaries) {
+      ShardFacts shard = table.facts().shard(primary.shard());
+      if (shard != null && shard.primary().isOn(table.self())) {
+        policies.put(primary.shard(), primary.roster().policy());
+      }
+    }
+    ClusterMap next = PolicySettings.record(map(), policies);
+    if (next != null) {
+      talk.propose(next);
+    }
   }
 
   private void relay(List<String> arguments, String user, Consumer<ChangeReply> answered) {
