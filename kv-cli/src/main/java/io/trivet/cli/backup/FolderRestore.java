@@ -10,7 +10,6 @@ import io.trivet.raft.map.RestoredShards;
 import io.trivet.server.RestoredCopy;
 import io.trivet.server.SecondCopy;
 import io.trivet.storage.member.DataDirectory;
-import io.trivet.storage.repository.Moment;
 import io.trivet.storage.repository.RestorePlan;
 import io.trivet.storage.repository.ShardCopy;
 import java.io.IOException;

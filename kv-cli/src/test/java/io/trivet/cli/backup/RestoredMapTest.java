@@ -207,7 +207,9 @@ final class RestoredMapTest {
             List.of(),
             new Moment.Latest(),
             new ArchivedMap(1, archived),
-            ends, List.of(), false));
+            ends,
+            List.of(),
+            false));
   }
 
   /// A shard without data.

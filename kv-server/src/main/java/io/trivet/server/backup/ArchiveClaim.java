@@ -88,7 +88,7 @@ public final class ArchiveClaim {
     directory.put(FILE, ("confirmed " + ANY_HISTORY).getBytes(UTF_8));
   }
 
-    /// Whether this member was restored, and knows of no timeline with its WAL since.
+  /// Whether this member was restored, and knows of no timeline with its WAL since.
   boolean followsRestore() {
     return note.endsWith(" " + ANY_HISTORY);
   }

@@ -338,10 +338,11 @@ final class Archiver {
     Storage storage = primacy.storage();
     List<History> histories = archive.histories(shard);
     for (History each : histories.reversed()) {
-            // Continuing it would make the latest recovery point ambiguous, and trigger no backup.
-      boolean isSuperseded = claim.followsRestore() && histories.stream().anyMatch(other -> other.supersedes(each));
-      if (each.restore().equals(restore) && !isSuperseded
-
+      // Continuing it would make the latest recovery point ambiguous, and trigger no backup.
+      boolean isSuperseded =
+          claim.followsRestore() && histories.stream().anyMatch(other -> other.supersedes(each));
+      if (each.restore().equals(restore)
+          && !isSuperseded
           && endsInThisLog(each.last(), end.epoch())
           && hasUnpublished(archive, each, end)) {
         archivedMap = each.id().equals(publishedId) ? archivedMap : "";

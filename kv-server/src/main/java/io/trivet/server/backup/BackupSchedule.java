@@ -216,7 +216,7 @@ public final class BackupSchedule {
             .mapToLong(Map.Entry::getValue)
             .reduce(misdatedStartMs, Math::max);
     boolean isFirst = lastMs == 0 || member.restore() == ScheduleGuard.Restore.REPLACES_ORIGINAL;
- long remainingMs = isFirst ? 0 : lastMs + everyMs - nowMs;
+    long remainingMs = isFirst ? 0 : lastMs + everyMs - nowMs;
     if (remainingMs > 0 && !hasGap(repository, lastMs, nowMs)) {
       return Math.min(CHECK_MS, remainingMs);
     }

@@ -1,8 +1,5 @@
 package io.trivet.server.backup;
 
-import io.trivet.storage.repository.FrameMark;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.commit.CommitWatermark;
@@ -15,6 +12,7 @@ import io.trivet.storage.member.StorageListener;
 import io.trivet.storage.member.StorageOptions;
 import io.trivet.storage.repository.ArchivedSplit;
 import io.trivet.storage.repository.FolderStore;
+import io.trivet.storage.repository.FrameMark;
 import io.trivet.storage.repository.History;
 import io.trivet.storage.repository.LogArchive;
 import io.trivet.storage.time.SettableClock;
@@ -33,6 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The stop of a primary that has lost its majority, and a copy of it that runs elsewhere.
 @Timeout(60)
@@ -129,14 +129,16 @@ final class ArchiverTest {
     }
   }
 
-    @ParameterizedTest
+  @ParameterizedTest
   @CsvSource({"false, 1", "true, 3"})
-  void aRestoredMemberContinuesOnlyTheNewestTimeline(boolean hasFork, int timelines) throws IOException {
+  void aRestoredMemberContinuesOnlyTheNewestTimeline(boolean hasFork, int timelines)
+      throws IOException {
     LogArchive archive = new LogArchive(store);
     if (hasFork) {
       long timeMs = history().reachMs() + 1;
       FrameMark foreign = new FrameMark(0, history().last().sequence(), 7, 0, timeMs);
-      archive.publish(new History(History.newId(0, timeMs, new Random(1)), timeMs, timeMs, foreign, List.of()));
+      archive.publish(
+          new History(History.newId(0, timeMs, new Random(1)), timeMs, timeMs, foreign, List.of()));
     }
     ArchiveClaim.markRestored(directory);
     archiver = archiver(watermark);
@@ -147,7 +149,8 @@ final class ArchiverTest {
     }
 
     assertThat(archive.histories()).hasSize(timelines);
-    assertThat(archive.histories().getLast().last().sequence()).isEqualTo(watermark.committedSequence());
+    assertThat(archive.histories().getLast().last().sequence())
+        .isEqualTo(watermark.committedSequence());
   }
 
   @Test

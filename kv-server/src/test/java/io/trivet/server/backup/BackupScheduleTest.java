@@ -146,7 +146,7 @@ final class BackupScheduleTest {
     assertThat(repository.store().list("holds")).isEmpty();
   }
 
-    @Test
+  @Test
   void restoredDataIsBackedUpAtOnce() throws IOException {
     commit(clock.wallMs() - MINUTE_MS);
     member.restore = Restore.REPLACES_ORIGINAL;
@@ -289,7 +289,7 @@ final class BackupScheduleTest {
       putChunk();
       throw new IOException("no primary");
     }
-        member.lastBackupMs = clock.wallMs() + skewMs;
+    member.lastBackupMs = clock.wallMs() + skewMs;
     if (member.restore == Restore.REPLACES_ORIGINAL) {
       member.restore = Restore.NONE;
     }

@@ -64,7 +64,8 @@ public record History(
 
   /// Whether it began after another timeline of its shard had ended.
   public boolean supersedes(History other) {
-    return begunMs > other.reachMs && id.startsWith(other.id.substring(0, other.id.indexOf('-') + 1));
+    return begunMs > other.reachMs
+        && id.startsWith(other.id.substring(0, other.id.indexOf('-') + 1));
   }
 
   /// Whether it begins with the split that created its shard, so that older backups lead into it.

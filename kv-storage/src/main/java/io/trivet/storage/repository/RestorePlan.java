@@ -29,7 +29,8 @@ public record RestorePlan(
     Moment moment,
     ArchivedMap map,
     List<Long> ends,
-    List<Omission> omissions, boolean isSuperseded) {
+    List<Omission> omissions,
+    boolean isSuperseded) {
 
   /// What becomes of a transaction of which the moment has only some shards' frames.
   public enum Partial {
@@ -117,7 +118,9 @@ public record RestorePlan(
         new ArchivedMap(backup.timeMs(), backup.map()),
         backup.shards().size() == 1
             ? List.of()
-            : backup.shards().stream().map(Shard::sequence).toList(), List.of(), false);
+            : backup.shards().stream().map(Shard::sequence).toList(),
+        List.of(),
+        false);
   }
 
   private static boolean isBefore(BackupManifest backup, Moment moment) {
@@ -184,8 +187,10 @@ public record RestorePlan(
         continuing.put(shard.number(), history);
         return true;
       }
-      boolean isAhead = moment instanceof Moment.Latest && history.reachMs() < backup.timeMs()
-          && (!timelines.isChosen(history) || extendsTimeline(shard, history));
+      boolean isAhead =
+          moment instanceof Moment.Latest
+              && history.reachMs() < backup.timeMs()
+              && (!timelines.isChosen(history) || extendsTimeline(shard, history));
       isAheadOfArchive |= isAhead;
       return isAhead;
     }
@@ -195,9 +200,9 @@ public record RestorePlan(
       FrameMark last = shard.last();
       return shard.sequence() >= history.last().sequence()
           && (last == null || last.epoch() == history.last().epoch())
-          && timelines.successors(history).stream().allMatch(each -> each.begunMs() > backup.timeMs());
+          && timelines.successors(history).stream()
+              .allMatch(each -> each.begunMs() > backup.timeMs());
     }
-
 
     RestorePlan plan(Partial partial) throws IOException {
       List<ShardEnd> roots = new ArrayList<>();
@@ -220,7 +225,8 @@ public record RestorePlan(
           moment,
           map(),
           ends.sequences(),
-          ends.omissions(), histories.stream().anyMatch(each -> !timelines.successors(each).isEmpty()));
+          ends.omissions(),
+          histories.stream().anyMatch(each -> !timelines.successors(each).isEmpty()));
     }
 
     /// A shard at the moment, with all that are split off it on the way.

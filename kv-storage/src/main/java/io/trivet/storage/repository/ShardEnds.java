@@ -40,7 +40,7 @@ final class ShardEnds {
     Timelines.requireSameRestore(shards.stream().flatMap(ShardEnd::timelines).distinct().toList());
     for (ShardEnd abandoned : shards) {
       History timeline = abandoned.timelines().findFirst().orElse(null);
-      History fork = timeline == null ? null : timelines.forkOf( timeline);
+      History fork = timeline == null ? null : timelines.forkOf(timeline);
       for (ShardEnd other : shards) {
         if (fork != null && other.reachMs() > fork.begunMs()) {
           other.endBeforeEpochAfter(abandoned.reachMs());

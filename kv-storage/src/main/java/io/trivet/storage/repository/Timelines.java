@@ -24,7 +24,7 @@ final class Timelines {
     this.place = repository.store().place();
     this.moment = moment;
     this.chosenIds = chosenIds;
-        this.all = archive.histories();
+    this.all = archive.histories();
     for (String id : chosenIds) {
       if (all.stream().noneMatch(each -> each.id().equals(id))) {
         throw new RepositoryException("%s has no timeline %s. It has:%s", place, id, describe(all));
@@ -41,7 +41,6 @@ final class Timelines {
   List<History> successors(History timeline) {
     return all.stream().filter(each -> each.supersedes(timeline)).toList();
   }
-
 
   /// The shard's timeline at the point.
   ///
@@ -117,7 +116,7 @@ final class Timelines {
   @Nullable History forkOf(History timeline) throws IOException {
     for (History later : successors(timeline)) {
       if (archive.parts(later).stream()
-              .anyMatch(part -> part.from() < timeline.last().sequence())) {
+          .anyMatch(part -> part.from() < timeline.last().sequence())) {
         return later;
       }
     }

@@ -174,7 +174,7 @@ class RepositoryTest {
     assertThat(replayed(new Moment.Latest())).hasSize(1_200);
   }
 
-    @Test
+  @Test
   void namedTimelineIsRestoredDespiteNewerBackupsOfAFork() throws IOException {
     backup(log, 3);
     History original = history(log, 0, 200);
