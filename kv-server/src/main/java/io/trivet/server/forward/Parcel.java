@@ -6,6 +6,7 @@ import io.trivet.server.acl.OnBehalf;
 import io.trivet.server.acl.User;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.RemoteCallHandler;
+import io.trivet.server.execute.Client;
 import io.trivet.server.receipt.Outcome;
 import io.trivet.server.receipt.Outcomes;
 import io.trivet.server.resp.Request;
@@ -422,6 +423,9 @@ final class Parcel {
   /// Answers all that is left with an error.
   void fail(String error) {
     for (; answered < commands; answered++) {
+      if (receiver.client() instanceof Client client) {
+        client.session().countError(error);
+      }
       receiver.put(errorLine(error));
     }
     end();

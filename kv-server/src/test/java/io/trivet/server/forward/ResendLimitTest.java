@@ -45,6 +45,7 @@ final class ResendLimitTest {
     fail(2, 1, "");
     assertThat(client.ask("GET", key)).startsWith("SHARDDOWN Two primaries");
     assertThat(client.ask("GET", key)).isEqualTo("served");
+    assertThat(client.ask("INFO", "errorstats")).contains("errorstat_SHARDDOWN:count=1");
   }
 
   @Test
