@@ -7,12 +7,15 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.Operation;
+import io.trivet.raft.map.PolicySettings;
 import io.trivet.server.view.ChangeReply;
 import io.trivet.server.view.ChangeReply.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -166,9 +169,18 @@ final class MapLeadershipTest {
     cluster.runWith(running -> {
       simulation = running;
       await(map -> map.isElastic() && map.isSettled());
+      await(this::hasAllPolicies);
       simulation.pass(1_500 * MS);
       chapter.run();
     });
+  }
+
+  private boolean hasAllPolicies(ClusterMap map) {
+    return IntStream.range(0, cluster.groups.size())
+        .allMatch(i ->
+            PolicySettings.record(
+                    map, Map.of(i + 1, cluster.groups.get(i).quorum.newest().policy()))
+                == null);
   }
 
   private ClusterMap map() {

@@ -107,7 +107,10 @@ final class SimNode implements MemberRunner {
         maps::follow,
         machine.pulse,
         new PortWatch(table, this::reaches, loop, loop, host::handOver, machine),
-        new AddressWatch(table, _ -> place.client(), () -> null),
+        new AddressWatch(
+            table,
+            _ -> place.client(),
+            () -> part.map().runsKeeper(machine.id) ? cluster.keepers.quorum(machine) : null),
         () -> true,
         machine);
   }
