@@ -144,7 +144,11 @@ final class Backup {
     if (map == null) {
       throw new CommandError(ErrorText.CLUSTER_DOWN);
     }
-    ClusterMap current = PolicySettings.copy(SharedOptions.of(session.server().config()), map);
+    // A node without a member has only the policy of its configuration file.
+    ClusterMap current =
+        cluster.shard() == map.shards().getFirst().number()
+            ? PolicySettings.copy(SharedOptions.of(session.server().config()), map)
+            : map;
     List<Reply> words = new ArrayList<>(List.of(Reply.bulk(MapText.encode(current))));
     for (ShardFacts shard : facts.shards()) {
       if (!shard.isServed() && !shard.isReported()) {
