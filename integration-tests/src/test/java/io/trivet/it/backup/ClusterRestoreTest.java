@@ -136,6 +136,50 @@ final class ClusterRestoreTest {
   }
 
   @Test
+  void restoreIsUndoneByNamingTheEarlierTimelines() throws IOException {
+    List<Object> earlier = new ArrayList<>();
+    repository(place).archive().histories().forEach(each -> earlier.add("--history=" + each.id()));
+    restoreAndAwaitBackup("mistake", "--to-time", beforeLastWrite.toString());
+    assertData("early");
+    assertThat(
+            Tool.restore(
+                    place,
+                    KEY + key,
+                    "--node=n4",
+                    "--dir",
+                    folder.resolve("offline"),
+                    earlier.getFirst())
+                .success())
+        .contains("--history has no effect");
+
+    earlier.add("--to-latest");
+    assertThat(restoreAndAwaitBackup("undone", earlier.toArray()))
+        .contains("leaves out the newer backup");
+    assertData("latest");
+    awaitReply(nodes.port(4), "OK", "SET", "a", "after");
+    awaitArchive(place);
+
+    restoreAndAwaitBackup("replaced");
+    assertData("after");
+  }
+
+  /// Replaces the nodes, and returns the restore's output once they archive and have a backup.
+  private String restoreAndAwaitBackup(String directory, Object... options) throws IOException {
+    nodes.close();
+    nodes = TestCluster.inProcess(folder.resolve(directory));
+    for (int node = 4; node <= 6; node++) {
+      start(node);
+    }
+    long startMs = System.currentTimeMillis();
+    String output = restore(options).success();
+    awaitArchive(place);
+    long sinceMs = Math.max(startMs, repository(place).archive().histories().getLast().begunMs());
+    Patience.until(
+        () -> "a scheduled backup", () -> repository(place).newest().timeMs() >= startMs);
+    return output;
+  }
+
+  @Test
   void writePolicyComesBackFromTheArchiveAndIsInBackups() throws IOException {
     for (int node = 4; node <= 6; node++) {
       start(node, "backup-every 0");

@@ -166,7 +166,30 @@ public final class MomentOptions {
     return Words.plan(plan)
         + (moment() instanceof Moment.OfBackup && plan.histories().isEmpty()
             ? archiveWarning(plan.backup(), place)
-            : "");
+            : "")
+        + timelineWarning(plan, place);
+  }
+
+  private String timelineWarning(RestorePlan plan, String place) {
+    if (histories.isEmpty()) {
+      return "";
+    }
+    if (plan.histories().isEmpty() && moment() instanceof Moment.OfBackup) {
+      return "\nwarning: --history has no effect without a recovery point. Add --to-latest";
+    }
+    if (backup != null || !(plan.moment() instanceof Moment.Latest)) {
+      return "";
+    }
+    try {
+      String newest = open(place).someBackups().getLast().id();
+      return newest.equals(plan.backup().id())
+          ? ""
+          : "\nwarning: this restore leaves out the newer backup "
+              + newest
+              + ", which is not on the named timelines";
+    } catch (IOException e) {
+      return "\nwarning: cannot tell whether there is a newer backup: " + FileFailure.text(e);
+    }
   }
 
   /// An unreadable archive must not prevent the restore of a backup.

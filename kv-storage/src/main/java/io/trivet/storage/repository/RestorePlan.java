@@ -196,8 +196,17 @@ public record RestorePlan(
     }
 
     /// Whether a newer backup has all of a timeline's writes, unlike one taken after a restore.
-    private boolean extendsTimeline(Shard shard, History history) {
+    private boolean extendsTimeline(Shard shard, History history) throws IOException {
       FrameMark last = shard.last();
+      History fork = timelines.forkOf(history);
+      LogArchive archive = repository.archive();
+      if (last != null
+          && fork != null
+          && archive.has(fork, last)
+          && !archive.has(fork, history.last())) {
+        return false; // a fork reuses epochs, and may be backed up before it first archives
+      }
+
       return shard.sequence() >= history.last().sequence()
           && (last == null || last.epoch() == history.last().epoch())
           && timelines.successors(history).stream()

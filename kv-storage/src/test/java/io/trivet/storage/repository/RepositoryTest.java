@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What is chosen, read and pruned of a repository, with logs whose `n`th frame ends at `100 n` and
 /// is of the millisecond `10 n`.
@@ -174,14 +176,15 @@ class RepositoryTest {
     assertThat(replayed(new Moment.Latest())).hasSize(1_200);
   }
 
-  @Test
-  void namedTimelineIsRestoredDespiteNewerBackupsOfAFork() throws IOException {
+  @ParameterizedTest
+  @ValueSource(longs = {250, 310})
+  void namedTimelineIsRestoredDespiteNewerBackupsOfAFork(long forkBegunMs) throws IOException {
     backup(log, 3);
     History original = history(log, 0, 200);
     part(original, log, 0, 2_000);
     assertThat(latestOf(original.id()).exhaustsTimelines()).isTrue();
     byte[] fork = frames(Arrays.copyOf(log, 500), 30);
-    part(history(fork, 250, 999), fork, 0, 3_500);
+    part(history(fork, forkBegunMs, 999), fork, 0, 3_500);
     backup(fork, 30);
 
     RestorePlan plan = latestOf(original.id());
