@@ -173,7 +173,6 @@ final class ClusterRestoreTest {
     long startMs = System.currentTimeMillis();
     String output = restore(options).success();
     awaitArchive(place);
-    long sinceMs = Math.max(startMs, repository(place).archive().histories().getLast().begunMs());
     Patience.until(
         () -> "a scheduled backup", () -> repository(place).newest().timeMs() >= startMs);
     return output;
