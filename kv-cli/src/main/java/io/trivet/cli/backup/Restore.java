@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
 public final class Restore implements Callable<Integer> {
   /// The last line of a restore after which the archive starts new timelines.
   public static final String BACK_UP_AGAIN =
-      "Until the next backup, new writes may not be restorable. Run kv backup once the data is served, unless backup-every and archive-log are set.";
+      "Until the next backup, new writes may not be restorable. Run kv backup once the data is served, unless it is on a single node or a cluster with backup-every and archive-log.";
 
   @Spec private @Nullable CommandSpec spec;
 
