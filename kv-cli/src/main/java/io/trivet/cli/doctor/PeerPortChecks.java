@@ -45,7 +45,7 @@ final class PeerPortChecks {
                   node,
                   "it accepts older nodes until peer version 3 is in force",
                   "Upgrade and start all nodes." + UNTIL_THEN)
-              : null;
+              : joinableFromBackup(node);
       case "" ->
           isOlder
               ? open(
@@ -55,6 +55,17 @@ final class PeerPortChecks {
               : null;
       default -> null;
     };
+  }
+
+  private static @Nullable Finding joinableFromBackup(Patient node) {
+    return node.field("trivet_peer_secret").equals("0")
+            && node.setting("cluster-enabled").equals("yes")
+            && node.setting("backup-key-file").isEmpty()
+        ? Finding.advice(
+            "peer port",
+            node.id() + " admits new nodes by the password hashes that backups contain",
+            "Set peer-secret-file on all nodes, or encrypt backups with backup-key-file.")
+        : null;
   }
 
   private static Finding open(Patient node, String why, String cure) {

@@ -34,6 +34,7 @@ final class SettingChecks {
                   "maxmemory",
                   "disk-reserve-size",
                   "backup-every",
+                  "backup-key-file",
                   "replica-priority",
                   "cluster-replica-no-failover"))
           .toList();

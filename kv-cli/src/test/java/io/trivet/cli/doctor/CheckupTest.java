@@ -111,6 +111,19 @@ final class CheckupTest {
   }
 
   @Test
+  void backupsThatAdmitNewNodesGetAdviceUnlessEncrypted() {
+    info.put("trivet_peer_protection", "password");
+    info.put("trivet_peer_secret", "0");
+    List<Patient> nodes =
+        List.of(new Patient("n1", "", info, settings, Samples.NONE, clock, List.of()));
+    assertThat(PeerPortChecks.of(nodes, null))
+        .extracting(Finding::what)
+        .containsExactly("n1 admits new nodes by the password hashes that backups contain");
+    settings.put("backup-key-file", "key");
+    assertThat(PeerPortChecks.of(nodes, null)).isEmpty();
+  }
+
+  @Test
   void problemsStandFirstEachWithWhatToDo() {
     settings.put("cluster-replica-no-failover", "yes");
     cluster.member(2, "n2", "in_sync", "n2");

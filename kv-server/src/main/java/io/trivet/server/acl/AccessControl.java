@@ -191,6 +191,11 @@ public final class AccessControl {
     return peerSecret == null ? joinSecrets.current() : new PeerSecrets(List.of(peerSecret), true);
   }
 
+  /// Whether this node is configured with a secret for joining that no backup contains.
+  public boolean hasJoinSecret() {
+    return peerSecret != null || joinSecrets.hasConfiguredPassword();
+  }
+
   /// The cluster has no node of a release that joins only by password hash (ADR 0172).
   public void peersDeriveSecrets() {
     joinSecrets.peersDerive();

@@ -52,6 +52,11 @@ final class JoinSecrets {
     return current;
   }
 
+  /// Whether `requirepass` is an administrator's current password.
+  synchronized boolean hasConfiguredPassword() {
+    return hasConfiguredPassword;
+  }
+
   /// Follows a change of the users, who include `default`.
   synchronized void update(Users users, String requirepass) {
     Set<String> valid = Set.copyOf(PeerPasswords.ofAdministrators(users));

@@ -55,7 +55,8 @@ final class PeerAuthenticationTest {
     }
     awaitWrite(3, "first");
     expectNoAnswerToTheOldHandshake(1);
-    assertThat(ask(1, "first", "INFO", "server")).contains("trivet_peer_protection:password");
+    assertThat(ask(1, "first", "INFO", "server"))
+        .contains("trivet_peer_protection:password", "trivet_peer_secret:1");
 
     cluster.stop(3);
     assertThat(ask(1, "first", "CONFIG", "SET", "requirepass", "second")).isEqualTo("OK");

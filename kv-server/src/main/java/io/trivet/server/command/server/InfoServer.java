@@ -53,6 +53,7 @@ final class InfoServer {
     boolean hasPassword = server.access().peerSecrets().areRequired();
     text.field(
         "trivet_peer_protection", PeerProtection.of(server.config().node(), hasPassword).label());
+    text.flag("trivet_peer_secret", server.access().hasJoinSecret());
     text.field("redis_git_sha1", "00000000");
     text.zeros("redis_git_dirty");
     text.field("redis_build_id", "0000000000000000");
