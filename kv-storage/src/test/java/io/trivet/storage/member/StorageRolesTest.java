@@ -92,8 +92,11 @@ class StorageRolesTest {
             return null;
           });
       Future<?> reads = threads.submit(() -> readUntil(isFed));
-      feed(model, 12_000);
-      isFed.set(true);
+      try {
+        feed(model, 12_000);
+      } finally {
+        isFed.set(true);
+      }
       finish(applies);
       finish(reads);
     }
