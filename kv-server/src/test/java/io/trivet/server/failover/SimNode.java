@@ -130,7 +130,7 @@ final class SimNode implements MemberRunner {
         switch (cluster.plant) {
           case FORWARDED_WRITE_IS_REPEATED -> FaultyForwarding.withoutReceipts(port.protocol());
           case FORWARDED_PIPELINE_IS_REORDERED -> FaultyForwarding.reordering(port.protocol());
-          case READ_VERSIONS_NEVER_CHANGE -> FaultyForwarding.withConstantVersions(port.protocol());
+          case TRANSACTION_VERSIONS_STAY -> FaultyForwarding.withConstantVersions(port.protocol());
           default -> port.protocol();
         };
     process.openPeerPort(

@@ -45,5 +45,5 @@ enum SimPlant {
   /// A primary executes two forwarded writes in the wrong order (I29).
   FORWARDED_PIPELINE_IS_REORDERED,
   /// A primary reports the same versions in both rounds of every validated read (T15).
-  READ_VERSIONS_NEVER_CHANGE
+  TRANSACTION_VERSIONS_STAY
 }

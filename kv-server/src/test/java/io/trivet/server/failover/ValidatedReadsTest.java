@@ -50,7 +50,7 @@ final class ValidatedReadsTest {
   void missingValidationIsCaught() {
     assertThat(
             SimSeeds.conviction(
-                SimPlant.READ_VERSIONS_NEVER_CHANGE,
+                SimPlant.TRANSACTION_VERSIONS_STAY,
                 0,
                 SEEDS_TO_CONVICT,
                 ValidatedReadsTest::runWithoutFaults))
