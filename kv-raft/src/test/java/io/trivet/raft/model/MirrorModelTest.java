@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Checks the three protocols of ADR 0181, and that each of their rules is needed.
+/// Checks the three protocols of ADR 0181, and that their planted bugs are caught.
 final class MirrorModelTest {
 
   @Tag("model")
