@@ -3,8 +3,8 @@ package io.trivet.storage.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
-import java.lang.foreign.Arena;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,9 +36,13 @@ final class PlacementRulesTest {
     assertThat(RULES.slotOf(Bytes.utf8(key))).isEqualTo(expected);
     assertThat(RULES.slotOf(Bytes.utf8("{x" + key + ":}").array(), 2, 2 + key.length()))
         .isEqualTo(expected);
-    try (Arena arena = Arena.ofConfined()) {
-      assertThat(RULES.slotOf(arena.allocateFrom(key + ":}").address(), key.length()))
-          .isEqualTo(expected);
+    byte[] padded = Bytes.utf8(key + ":}").array();
+    long address = Native.allocate(padded.length);
+    try {
+      Native.copyIn(padded, 0, padded.length, address);
+      assertThat(RULES.slotOf(address, key.length())).isEqualTo(expected);
+    } finally {
+      Native.free(address, padded.length);
     }
   }
 
