@@ -55,6 +55,7 @@ public final class Keyspace {
   private final KeptKeys kept = new KeptKeys();
   private final DroppedSlots droppedSlots = new DroppedSlots(this);
   private final RuleHistory ruleHistory = new RuleHistory();
+  private volatile @Nullable RecordListener recordListener;
   private final AccessClock accessClock = new AccessClock();
   private final Reservations reservations;
   private final long hashSeed;
@@ -346,6 +347,16 @@ public final class Keyspace {
 
   public RuleHistory ruleHistory() {
     return ruleHistory;
+  }
+
+  /// Null unless a standby tracks its transaction records.
+  public @Nullable RecordListener recordListener() {
+    return recordListener;
+  }
+
+  /// Sets or removes that listener.
+  public void recordListener(@Nullable RecordListener listener) {
+    recordListener = listener;
   }
 
   /// The slot of a key under the [#rules].

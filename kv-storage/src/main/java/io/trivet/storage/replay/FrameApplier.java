@@ -9,6 +9,7 @@ import io.trivet.storage.effect.StringPutReader;
 import io.trivet.storage.key.KeyHash;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.RecordListener;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.RecordDescriptor;
@@ -16,6 +17,7 @@ import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.StringPutApplier;
+import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.StreamValue;
@@ -65,11 +67,31 @@ public final class FrameApplier implements AutoCloseable {
   public boolean apply(long sequence, long wallTimeMs, long address, int bytes) {
     if (put.read(address, bytes)) {
       strings.apply(sequence, wallTimeMs);
+      if (put.space() == TransactionRecords.SPACE && keyspace.recordListener() != null) {
+        reportRecords(decoded(address, bytes));
+      }
       return false;
     }
     Iterable<EffectRecord> records = decoded(address, bytes);
     effects.apply(sequence, wallTimeMs, records);
+    reportRecords(records);
     return bytes > MOST_DECODED_BYTES || mayExpand(records);
+  }
+
+  private void reportRecords(Iterable<EffectRecord> applied) {
+    RecordListener listener = keyspace.recordListener();
+    if (listener == null) {
+      return;
+    }
+    for (EffectRecord effect : applied) {
+      if (effect instanceof EffectRecord.PutString stored
+          && stored.space() == TransactionRecords.SPACE) {
+        listener.applied(stored.key(), stored.value());
+      } else if (effect instanceof EffectRecord.Delete deleted
+          && deleted.space() == TransactionRecords.SPACE) {
+        listener.applied(deleted.key(), null);
+      }
+    }
   }
 
   private static boolean mayExpand(Iterable<EffectRecord> records) {

@@ -471,6 +471,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
       entry.announced(true);
       return;
     }
+    txn.hasMetExpired = true;
     long expiresAtMs = entry.expiresAtMs();
     if (expiresAtMs == KeyspaceTxn.NEVER || expiresAtMs > txn.nowMs()) {
       entry.announced(true);

@@ -72,6 +72,7 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
   long observedSequence;
   boolean touchesAccessClock = true;
   boolean isReadOnly;
+  boolean hasMetExpired;
   boolean isReplay;
 
   /// While true, nothing expires and nothing is refused for a lack of memory.

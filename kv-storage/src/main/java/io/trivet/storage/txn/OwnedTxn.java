@@ -82,7 +82,13 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
   /// but nothing is deleted or logged, which is for the primary alone (I30).
   public void readOnly() {
     isReadOnly = true;
+    hasMetExpired = false;
     reserved.readOnly(keyspace());
+  }
+
+  /// Whether it has hidden an expired key or field, which the primary may have extended in time.
+  public boolean hidesExpired() {
+    return isReadOnly && hasMetExpired;
   }
 
   /// Its commands will change no key, so only exclusive reservations are in its way. Unlike a

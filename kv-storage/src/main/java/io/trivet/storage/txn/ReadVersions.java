@@ -24,7 +24,7 @@ public final class ReadVersions {
     out.putInt(txn.keyspace().epoch()).putInt(space.id()).putLong(space.assignedSequence());
     for (Bytes key : keys) {
       Entry entry = txn.lookup.entry(key);
-      if (entry.isChanged() || (txn.isReadOnly() && !entry.isLive())) {
+      if (entry.isChanged() || txn.hidesExpired()) {
         return null;
       }
       out.putLong(entry.isLive() ? entry.version() : ~entry.deletedVersion());
