@@ -38,6 +38,9 @@ public record PeerVersions(int oldest, int newest) {
   /// From this version on, a primary lists its hot keys for a standby.
   public static final int WITH_HOT_KEYS = 4;
 
+  /// From this version on, a standby can hold a read lease, and answer for other nodes.
+  public static final int WITH_READ_LEASES = 4;
+
   /// From this version on, no node can be rolled back to a release that ignores `tls-cluster`.
   public static final int WITH_TLS_CLUSTER = 4;
 

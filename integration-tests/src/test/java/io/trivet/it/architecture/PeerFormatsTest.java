@@ -26,7 +26,7 @@ final class PeerFormatsTest {
           Map.entry("server.crossshard.protocol.TransactionMessage", 14),
           Map.entry("server.crossshard.protocol.TransactionRecord", 3),
           Map.entry("server.crossshard.protocol.Refusal", 8),
-          Map.entry("server.replication.LinkMessage", 23),
+          Map.entry("server.replication.LinkMessage", 26),
           Map.entry("server.replication.LinkRefusal", 7),
           Map.entry("server.cluster.leader.ControlMessage", 4),
           Map.entry("server.cluster.TalkMessage", 12));

@@ -94,7 +94,7 @@ final class LeftOut {
         "cluster|transactions cluster|resolve-transaction");
     because(
         "is a command of ours; ClusterChangeTest has it",
-        "cluster|apply cluster|join cluster|plan cluster|progress");
+        "cluster|apply cluster|join cluster|plan cluster|progress cluster|round-trip");
     because(
         "is a command of ours; ConversionTest has it",
         "cluster|conversion cluster|prepare-conversion cluster|cancel-conversion");

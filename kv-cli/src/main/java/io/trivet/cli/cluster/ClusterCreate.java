@@ -6,7 +6,9 @@ import io.trivet.cli.node.Confirmation;
 import io.trivet.cli.node.JsonObject;
 import io.trivet.cli.node.JsonOption;
 import io.trivet.cli.node.LoginOptions;
+import io.trivet.cli.node.RoundTrips;
 import io.trivet.cli.node.WaitOptions;
+import io.trivet.raft.map.ClusterMap;
 import io.trivet.storage.disk.FileFailure;
 import java.io.IOException;
 import java.io.InputStream;
@@ -107,6 +109,11 @@ final class ClusterCreate implements Callable<Integer> {
       out.println("This cluster already exists: nodes that lack its map get it now.");
     } else {
       SharedSettings.overruled(founding.founders()).forEach(out::println);
+      String roundTrip = ClusterMap.directive(founding.map().settings(), RoundTrips.DIRECTIVE);
+      if (!roundTrip.isEmpty()) {
+        out.println(
+            "Timeouts allow for the distance between the nodes: round-trip-ms " + roundTrip + ".");
+      }
     }
     if (isDryRun || !(founding.isBegun() || agrees())) {
       out.println("Nothing has been changed.");

@@ -2,6 +2,7 @@ package io.trivet.cli.cluster;
 
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.NodeInfo;
+import io.trivet.cli.node.RoundTrips;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A node that is to be in a new cluster, as it was when it was asked.
@@ -69,6 +71,23 @@ record Founder(
   /// Whether it agrees now to a cluster that no operator has asked for.
   boolean mayBootstrap() throws IOException {
     return cluster(port, "SELF").text().lines().anyMatch(JoinClient.MAY_BOOTSTRAP::equals);
+  }
+
+  /// The longest round trip to the nodes on other hosts; 0 if it cannot measure that.
+  int roundTripMs(List<Founder> all) {
+    List<String> peers =
+        all.stream()
+            .map(other -> other.node().peerAddress())
+            .filter(peer -> !peer.host().equals(node.peerAddress().host()))
+            .map(NodeAddress::toString)
+            .toList();
+    String[] command =
+        Stream.concat(Stream.of("CLUSTER", "ROUND-TRIP"), peers.stream()).toArray(String[]::new);
+    try {
+      return peers.isEmpty() ? 0 : RoundTrips.parse(port.call(ADOPT_TIMEOUT_MS, command)).orElse(0);
+    } catch (IOException notAllowed) {
+      return 0;
+    }
   }
 
   /// Gives it its first map.

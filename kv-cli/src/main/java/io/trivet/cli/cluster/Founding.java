@@ -196,7 +196,7 @@ record Founding(List<Founder> founders, ClusterMap map) {
           new FirstMap(
                   HexFormat.of().formatHex(id),
                   nodes,
-                  SharedSettings.withDefaultRules(founders),
+                  SharedSettings.withRoundTrip(SharedSettings.withDefaultRules(founders), founders),
                   Founder.refusing(founders))
               .empty(
                   Objects.requireNonNullElse(shards, nodes.size()),

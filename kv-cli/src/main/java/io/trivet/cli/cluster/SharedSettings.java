@@ -1,10 +1,13 @@
 package io.trivet.cli.cluster;
 
+import io.trivet.cli.node.RoundTrips;
+import io.trivet.cli.node.SideBySide;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.cluster.ConfiguredUsers;
 import io.trivet.storage.key.PlacementRules;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -30,6 +33,24 @@ final class SharedSettings {
     SortedMap<String, String> shared = of(founders);
     if (founders.stream().allMatch(each -> peerVersion(each) >= PeerVersions.WITH_LARGE_REQUESTS)) {
       shared.put(ClusterMap.PLACEMENT_RULES, DEFAULT_RULES.toString());
+    }
+    return shared;
+  }
+
+  /// Adds the measured `round-trip-ms` to the settings of a new map, unless a node sets its own.
+  static SortedMap<String, String> withRoundTrip(
+      SortedMap<String, String> shared, List<Founder> founders) {
+    String setting = ClusterMap.DIRECTIVE_PREFIX + RoundTrips.DIRECTIVE;
+    if (founders.stream()
+        .allMatch(each ->
+            peerVersion(each) >= PeerVersions.WITH_READ_LEASES
+                && !each.settings().containsKey(setting))) {
+      int ms =
+          RoundTrips.proposal(
+              Collections.max(SideBySide.ask(founders, each -> each.roundTripMs(founders))));
+      if (ms > 0) {
+        shared.put(setting, "1:" + ms); // set by the first version of the map
+      }
     }
     return shared;
   }

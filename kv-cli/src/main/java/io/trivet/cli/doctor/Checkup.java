@@ -53,6 +53,7 @@ record Checkup(
             nodes.stream().flatMap(node -> NodeChecks.of(node).stream()).toList(),
             TransactionChecks.of(nodes),
             ClockChecks.of(nodes),
+            SiteChecks.of(nodes),
             SettingChecks.of(nodes),
             PeerPortChecks.of(nodes, view),
             BackupChecks.of(nodes, nowSeconds),

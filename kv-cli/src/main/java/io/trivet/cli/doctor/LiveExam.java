@@ -7,6 +7,7 @@ import io.trivet.cli.group.NodeView;
 import io.trivet.cli.group.Overview;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.NodeInfo;
+import io.trivet.cli.node.RoundTrips;
 import io.trivet.cli.node.SideBySide;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
@@ -104,10 +105,16 @@ final class LiveExam {
                 "Upgrade it, or name a --user who may run INFO, CONFIG GET, METRICS and TIME."));
       }
     }
+    Map<String, String> fields = new HashMap<>(node.info().fields());
+    if (node.info().field("cluster_enabled").equals("1")
+        && pairs(settings).containsKey(RoundTrips.DIRECTIVE)) {
+      RoundTrips.parse(client.call("CLUSTER", "ROUND-TRIP"))
+          .ifPresent(ms -> fields.put(SiteChecks.MEASURED_MS, Integer.toString(ms)));
+    }
     return new Patient(
         node.id(),
         node.port().address().toString(),
-        node.info().fields(),
+        fields,
         pairs(settings),
         metrics instanceof RespValue.Failure ? Samples.NONE : Samples.parse(metrics.text()),
         clock,

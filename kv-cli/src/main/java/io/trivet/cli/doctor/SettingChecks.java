@@ -35,6 +35,7 @@ final class SettingChecks {
                   "disk-reserve-size",
                   "backup-every",
                   "backup-key-file",
+                  "zone",
                   "replica-priority",
                   "cluster-replica-no-failover"))
           .toList();

@@ -329,6 +329,29 @@ final class CheckupTest {
     }
   }
 
+  @Test
+  void roundTripMustFitItsSetting() {
+    settings.put("round-trip-ms", "80");
+    info.put(SiteChecks.MEASURED_MS, "95");
+    expectSilence();
+
+    info.put(SiteChecks.MEASURED_MS, "133");
+    expectOnly("warning  sites: the longest round trip takes 133 ms, from n1");
+    assertThat(checkup().findings().getFirst().cure()).contains("round-trip-ms 140");
+
+    info.put(SiteChecks.MEASURED_MS, "1");
+    expectSilence(); // the distant site may be down
+  }
+
+  @Test
+  void nearestReadsNeedLeases() {
+    settings.put("read-from", "nearest");
+    expectSilence();
+
+    settings.put("confirmed-reads", "yes");
+    expectOnly("warning  sites: read-from nearest only slows transactions");
+  }
+
   private void expectSilence() {
     assertThat(checkup().findings()).isEmpty();
   }

@@ -56,6 +56,9 @@ public final class CommitPoint {
   @GuardedBy("lock")
   private boolean isOwnSyncAwaited;
 
+  /// The standbys with a read lease; written under the lock.
+  private volatile List<Member> readers = List.of();
+
   /// Written under the lock, before the next.
   private volatile long committed;
 
@@ -82,6 +85,7 @@ public final class CommitPoint {
   public void begin(PrimaryTenure begun) {
     synchronized (lock) {
       standbys.clear();
+      readers = List.of();
       tenure = begun;
       awaited = null;
       awaitedLevel = null;
@@ -121,6 +125,12 @@ public final class CommitPoint {
   /// less than before only if its disk was put back to an older state (I6). Of another epoch or
   /// incarnation it says nothing.
   public void heard(int epoch, Member standby, long writtenSequence, long durableSequence) {
+    heard(epoch, standby, writtenSequence, durableSequence, 0);
+  }
+
+  /// The same with what the standby has applied, which counts while it has a read lease.
+  public void heard(
+      int epoch, Member standby, long writtenSequence, long durableSequence, long appliedSequence) {
     boolean isMore;
     synchronized (lock) {
       Standby known = reignsIn(epoch) ? find(standby.node()) : null;
@@ -130,6 +140,7 @@ public final class CommitPoint {
       known.count++;
       known.written = writtenSequence;
       known.durable = durableSequence;
+      known.applied = appliedSequence;
       isMore = advance();
     }
     tell(isMore);
@@ -214,6 +225,7 @@ public final class CommitPoint {
     synchronized (lock) {
       tenure = null;
       standbys.clear();
+      readers = List.of();
       awaited = null;
       awaitedLevel = null;
       isOwnSyncAwaited = false;
@@ -259,6 +271,26 @@ public final class CommitPoint {
       isMore = advance();
     }
     tell(isMore);
+  }
+
+  /// Lets commits wait until exactly these members have applied them (I39).
+  ///
+  /// @return what is committed now
+  long awaitApplied(List<Member> members) {
+    boolean isMore;
+    long sequence;
+    synchronized (lock) {
+      readers = members;
+      isMore = advance();
+      sequence = committed;
+    }
+    tell(isMore);
+    return sequence;
+  }
+
+  /// Whether a standby has a read lease.
+  public boolean hasReaders() {
+    return !readers.isEmpty();
   }
 
   /// Lets commits wait until the primary has synced them, or no more. It holds commits back and
@@ -354,6 +386,13 @@ public final class CommitPoint {
         sequence = Math.min(sequence, heldSequence(members.get(i), level));
       }
     }
+    List<Member> leased = readers;
+    for (int i = 0; i < leased.size(); i++) {
+      Standby known = find(leased.get(i).node());
+      sequence =
+          Math.min(
+              sequence, known != null && known.member.equals(leased.get(i)) ? known.applied : 0);
+    }
     boolean isMore = sequence > committed;
     if (isMore) {
       committed = sequence;
@@ -437,6 +476,7 @@ public final class CommitPoint {
     private final Member member;
     private long written;
     private long durable;
+    private long applied;
     private long count;
 
     Standby(Member member) {

@@ -79,7 +79,7 @@ public final class GroupAgent {
         new Confirmations(
             quorum,
             scheduler,
-            AgentTimes.ns(settings.times().renewMs()),
+            AgentTimes.ns(world.times().renewMs()),
             this::observed,
             listener::mayAnswer);
     status = new AgentStatus(Role.STARTING, promises.known(), promises.fence(), null, null);
@@ -116,6 +116,23 @@ public final class GroupAgent {
   /// The same for answers that shall not rest on a clock.
   public Confirmations confirmations() {
     return confirmations;
+  }
+
+  /// A standby of an epoch asks for a read lease.
+  ///
+  /// @param answer told at most once
+  public void grantReadLease(int epoch, Member standby, long request, Consumer<ReadGrant> answer) {
+    onReign(epoch, current -> answer.accept(current.grantReadLease(standby, request)));
+  }
+
+  /// A standby has dropped its read lease after the refusal of a request.
+  public void readLeaseReturned(int epoch, Member standby, long request) {
+    onReign(epoch, current -> current.readLeases().returned(standby, request));
+  }
+
+  /// Asks the standbys to return their read leases; see [CommitPoint#hasReaders].
+  public void recallReadLeases() {
+    onReign(status.config().epoch(), current -> current.readLeases().recall());
   }
 
   /// The newest snapshot.

@@ -9,8 +9,8 @@ import java.util.function.IntSupplier;
 /// I26).
 ///
 /// A primary that has answered nobody for REST_AFTER_NS rests: it renews a lease only when that has
-/// been over for REST_MS, so as to notice still when it is cut off, and at once when somebody wants
-/// an answer.
+/// been over for up to REST_MS, so as to notice still when it is cut off, and at once when somebody
+/// wants an answer.
 ///
 /// Threads: the agent's.
 final class LeaseKeeper {
@@ -87,7 +87,9 @@ final class LeaseKeeper {
   private long intervalNs(long nowNs) {
     int forMs = leaseMs.getAsInt();
     int usualMs = Math.min(world.times().renewMs(), forMs / RENEWALS);
-    return AgentTimes.ns(isAtRest(nowNs) && wasConfirmed ? forMs + REST_MS : usualMs);
+    // A renewal may take a good part of a longer lease, and must end before the lapse is noticed.
+    int restMs = Math.min(forMs, GroupConfig.USUAL_LEASE_MS) + REST_MS;
+    return AgentTimes.ns(isAtRest(nowNs) && wasConfirmed ? Math.max(forMs, restMs) : usualMs);
   }
 
   private void renew(long nowNs) {

@@ -59,6 +59,7 @@ final class Petitions {
   private final Backoff backoff;
   private final List<StandbyWatch> watches = new ArrayList<>();
   private final RosterDriver roster;
+  private final ReadLeases readLeases;
 
   /// The standbys in a session, each with the roster's version for which its copy was created.
   private final Map<Member, Long> joined = new LinkedHashMap<>();
@@ -85,6 +86,8 @@ final class Petitions {
   private @Nullable Long dropSequence;
 
   private long syncNotBeforeNs;
+  private int wantedLeaseMs;
+  private boolean isLeaseProposed; // on this configuration
 
   /// What an operator waits for.
   private record WantedPolicy(CommitPolicy policy, Consumer<PolicyOutcome> done) {}
@@ -108,6 +111,7 @@ final class Petitions {
     this.awaitNs = nowNs;
     this.syncNotBeforeNs = nowNs;
     this.roster = new RosterDriver(world, config);
+    this.readLeases = new ReadLeases(world, commitPoint);
     keepWatches(nowNs);
   }
 
@@ -122,6 +126,7 @@ final class Petitions {
     dropSequence = null;
     isUnsettled = false;
     isPolicyProposed = false;
+    isLeaseProposed = false;
     notBeforeNs = nowNs;
     backoff.reset();
     keepWatches(nowNs);
@@ -131,6 +136,11 @@ final class Petitions {
   /// Decides the steps towards the cluster map's intent.
   RosterDriver roster() {
     return roster;
+  }
+
+  /// A standby returns its lease before it is removed, or commits would wait for the expiry.
+  ReadLeases readLeases() {
+    return readLeases;
   }
 
   /// Sets the configuration of the shard that this one was split from; null if none is known.
@@ -240,7 +250,7 @@ final class Petitions {
   /// that need no standby would be ahead of every sync.
   private void shrink(Member standby, boolean isServing) {
     Proposal shrink = new Shrink(config.at(), world.self().node(), standby.node(), floor());
-    if (!propose(shrink, isServing)) {
+    if (readLeases.recall(standby.node()) || !propose(shrink, isServing)) {
       sync();
     }
   }
@@ -368,9 +378,18 @@ final class Petitions {
         : 0;
   }
 
+  /// It never shrinks within an epoch: a longer lease may still run, and a successor waits only for
+  /// the committed one (I22). Nor does it outgrow a proposal that may still commit.
+  int wantedLeaseMs() {
+    if (!isLeaseProposed) {
+      wantedLeaseMs = Math.max(wantedLeaseMs, world.times().leaseMs());
+    }
+    return wantedLeaseMs;
+  }
+
   /// The lease in force is that of the primary.
   private boolean changeLease(boolean isServing) {
-    int leaseMs = world.times().leaseMs();
+    int leaseMs = wantedLeaseMs();
     return config.leaseMs() != leaseMs
         && config.peerVersion() >= PeerVersions.WITH_LEASE
         && propose(new ChangeLease(config.at(), world.self().node(), leaseMs, floor()), isServing);
@@ -400,6 +419,7 @@ final class Petitions {
     long sequence = dropSequence == null ? commitPoint.committedSequence() : dropSequence;
     dropSequence = sequence;
     if (commitPoint.durableSequenceWithout(dropped) >= sequence
+        && !readLeases.recall(dropped)
         && proposeChange(change, floor(sequence), isServing)) {
       return true;
     }
@@ -465,6 +485,7 @@ final class Petitions {
     }
     isOpen = true;
     isPolicyProposed |= proposal instanceof ChangePolicy;
+    isLeaseProposed |= proposal instanceof ChangeLease;
     floor = floorOf(proposal);
     world
         .quorum()

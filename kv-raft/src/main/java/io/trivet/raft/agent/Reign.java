@@ -6,6 +6,7 @@ import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.ShardIntent;
+import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.CommitPoint.Standing;
 import io.trivet.raft.group.PrimaryTenure;
 import io.trivet.raft.group.RosterStep;
@@ -117,10 +118,27 @@ final class Reign {
 
   void tick(long nowNs) {
     keeper.tick(nowNs);
+    readLeases().tick(nowNs);
     if (isBegun && !isStopped) {
       serve(nowNs);
       petitions.tick(nowNs, isServing);
     }
+  }
+
+  ReadLeases readLeases() {
+    return petitions.readLeases();
+  }
+
+  /// Only a standby that commits already wait for gets a read lease.
+  ReadGrant grantReadLease(Member standby, long request) {
+    long nowNs = world.scheduler().nowNs();
+    GroupConfig config = tenure.config();
+    boolean isAllowed =
+        isServing
+            && config.policy().writePolicy() == WritePolicy.IN_SYNC
+            && standby.equals(config.inSync().find(standby.node()))
+            && lease.permitsAt(nowNs);
+    return readLeases().grant(standby, request, isAllowed ? lease.remainingNs(nowNs) : 0);
   }
 
   void leaseMissed() {
@@ -201,13 +219,14 @@ final class Reign {
     }
   }
 
-  /// I25: the lease is dropped before the proposal leaves, and for good if it does.
+  /// I25: the lease is dropped before the proposal leaves, and for good if it does. The successor
+  /// waits for no lease, so the read leases must have ended too (I39).
   ///
   /// @param propose sends the proposal unless it is not allowed, and reports its outcome
   /// @return whether it was sent
   private boolean release(
       boolean isReady, Predicate<Consumer<Outcome>> propose, Consumer<HandOver> done) {
-    if (!isReady || !isServing || isStopped || !petitions.mayRelease()) {
+    if (!isReady || !isServing || isStopped || !petitions.mayRelease() || readLeases().recall()) {
       done.accept(HandOver.REFUSED);
       return false;
     }
@@ -265,7 +284,7 @@ final class Reign {
   }
 
   private int leaseMs() {
-    return tenure.leaseMs(world.times().leaseMs());
+    return tenure.leaseMs(petitions.wantedLeaseMs());
   }
 
   private void stop() {

@@ -21,7 +21,7 @@ record Surroundings(
     Liveness isThere) {
 
   AgentTimes times() {
-    return settings.times();
+    return settings.times().get();
   }
 
   /// How long a standby may say nothing: one whose node is there has more to do than it can, and to

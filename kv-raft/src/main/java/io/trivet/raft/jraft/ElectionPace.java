@@ -65,9 +65,9 @@ final class ElectionPace {
   synchronized void follows(@Nullable NodeAddress followed) {
     State state = followed == null ? State.UNKNOWN : pulse.of(followed);
     if (followed == null) {
-      set(usualMs);
+      set(usualMs + pulse.roundTrip().allowanceMs());
     } else if (!followed.equals(leader) || state == State.BEATS) {
-      set(calmMs);
+      set(calmMs + pulse.roundTrip().allowanceMs());
     } else if (state == State.GONE && leaderState == State.BEATS) {
       set(usualMs / PARTS);
     }

@@ -151,7 +151,7 @@ final class NettyRpcClient implements RpcClient {
         request instanceof AppendEntriesRequest append && append.getEntriesCount() == 0
             ? new SerializedCallback(given, answerLock)
             : given;
-    long limitMs = timeoutMs * slowness.getAsLong();
+    long limitMs = timeoutMs * slowness.getAsLong() + transport.roundTrip().allowanceMs();
     Channel channel = link(endpoint).channel();
     if (channel != null) {
       call(channel, request, callback, limitMs);
@@ -199,7 +199,11 @@ final class NettyRpcClient implements RpcClient {
     CompletableFuture<Object> answer = new CompletableFuture<>();
     var _ = answer.whenComplete((reply, _) -> done.accept(reply));
     try {
-      call(channel, request, new DirectCallback(answer), timeoutMs);
+      call(
+          channel,
+          request,
+          new DirectCallback(answer),
+          timeoutMs + transport.roundTrip().allowanceMs());
     } catch (RemotingException e) {
       answer.completeExceptionally(e);
     }

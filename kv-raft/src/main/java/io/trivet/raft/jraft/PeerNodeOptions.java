@@ -92,7 +92,9 @@ final class PeerNodeOptions extends NodeOptions {
   @Override
   public int getLeaderLeaseTimeoutMs() {
     int pausedMs = pause.check(getElectionTimeoutMs() / CHECKS_PER_TIMEOUT, System.nanoTime());
-    return super.getLeaderLeaseTimeoutMs() * slowness() + pausedMs;
+    return super.getLeaderLeaseTimeoutMs() * slowness()
+        + pausedMs
+        + transport.roundTrip().allowanceMs();
   }
 
   /// How many times as long as usual everything between the members may take now.
@@ -115,7 +117,9 @@ final class PeerNodeOptions extends NodeOptions {
         new RaftOptions() {
           @Override // the library looks at it for each delay that it draws
           public int getMaxElectionDelayMs() {
-            return isStarted ? delay.mostMs() * slowness() : getElectionTimeoutMs();
+            return isStarted
+                ? delay.mostMs() * slowness() + transport.roundTrip().allowanceMs()
+                : getElectionTimeoutMs();
           }
         };
     raft.setSync(true);

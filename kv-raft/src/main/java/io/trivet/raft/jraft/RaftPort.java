@@ -41,7 +41,7 @@ public final class RaftPort implements AutoCloseable {
 
   private final PeerTransport transport;
   private final Endpoint endpoint;
-  private final PeerPulse pulse = new PeerPulse();
+  private final PeerPulse pulse;
   private final VoteHealth votes = new VoteHealth();
   private final LostQuorums lostQuorums = new LostQuorums();
   private final Tombstones tombstones;
@@ -63,6 +63,7 @@ public final class RaftPort implements AutoCloseable {
     this.tombstones = tombstones;
     this.joins = new JoinProcessor(tombstones);
     this.transport = transport;
+    this.pulse = new PeerPulse(transport.roundTrip());
     this.logEnds = new LogEndExchange(transport);
     this.endpoint = new PeerAddress(host, port, 0, 1).endpoint();
     Executor requests = transport.requests();

@@ -225,7 +225,7 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   void propose(byte[] proposal, Consumer<O> decided) {
     UUID id = UUID.randomUUID();
     callbacks.execute(() -> proposals.add(id, ByteString.copyFrom(proposal), decided));
-    var _ = callbacks.after(answerTimeoutMs, () -> proposals.giveUp(id));
+    var _ = callbacks.after(answerTimeoutMs(), () -> proposals.giveUp(id));
   }
 
   /// Shows the newest state that is applied here, and each one after it.
@@ -248,7 +248,7 @@ final class RaftQuorum<S, O> implements AutoCloseable {
             answered.accept(state);
           }
         };
-    Future<?> limit = callbacks.after(answerTimeoutMs, () -> answer.accept(null));
+    Future<?> limit = callbacks.after(answerTimeoutMs(), () -> answer.accept(null));
     Running<S, O> running = running();
     running
         .member()
@@ -520,5 +520,9 @@ final class RaftQuorum<S, O> implements AutoCloseable {
     public void failed(Throwable cause) {
       callbacks.execute(() -> onFailure.accept(cause));
     }
+  }
+
+  private int answerTimeoutMs() {
+    return answerTimeoutMs + port.transport().roundTrip().allowanceMs();
   }
 }

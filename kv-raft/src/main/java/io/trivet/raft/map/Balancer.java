@@ -160,12 +160,21 @@ final class Balancer {
   private Need preferPromotable(MapShard shard, Need need) {
     List<NodeId> blocking = blockingFailover(shard, need.kept().size() + need.more());
     long penalty = UNEVEN * (shards.size() + 1);
+    boolean hasPrimaryZone = eligible.stream().anyMatch(this::isPreferred);
     List<Option> options = new ArrayList<>();
     for (Option option : need.options()) {
       long extra = blocking.contains(option.node().id()) ? penalty : 0;
+      extra += hasPrimaryZone && !isPreferred(option.node()) ? penalty : 0;
       options.add(new Option(option.node(), option.cost() + extra, option.needsPort()));
     }
     return new Need(need.kept(), need.more(), options);
+  }
+
+  /// Whether the node can be a primary in `primary-zone`, where each shard needs a copy.
+  private boolean isPreferred(MapNode node) {
+    return !node.zone().isEmpty()
+        && node.zone().equals(map.primaryZone())
+        && seen.isPromotable(node.id());
   }
 
   /// The nodes that refuse promotion, except one that may hold the third of `count` copies. Empty
@@ -302,6 +311,10 @@ final class Balancer {
     ShardStatus status = seen.shard(shard.number());
     if (promotable.size() == 1 && status != null && all.contains(status.primary())) {
       return List.of(status.primary());
+    }
+    List<NodeId> preferred = all.stream().filter(node -> isPreferred(map.node(node))).toList();
+    if (!preferred.isEmpty()) {
+      return preferred;
     }
     return promotable.isEmpty() ? all : promotable;
   }

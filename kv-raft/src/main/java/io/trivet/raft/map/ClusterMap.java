@@ -8,6 +8,7 @@ import io.trivet.raft.ShardMember;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -55,6 +56,9 @@ public record ClusterMap(
 
   /// Begins the setting of a cluster-wide directive. Persistent: never change, never reuse.
   public static final String DIRECTIVE_PREFIX = "config-";
+
+  /// The cluster-wide directive that names the zone of the primaries.
+  public static final String PRIMARY_ZONE = "primary-zone";
 
   /// The setting with the placement rules. Persistent: never change, never reuse.
   public static final String PLACEMENT_RULES = "placement-rules";
@@ -238,5 +242,11 @@ public record ClusterMap(
             ? null
             : new ShardIntent.PendingSplit(
                 child.number(), child.range(), child.state() == MapShard.State.CANCELLED));
+  }
+
+  /// The value of a cluster-wide directive among a map's settings; empty if it is not set.
+  public static String directive(Map<String, String> settings, String name) {
+    String entry = settings.getOrDefault(DIRECTIVE_PREFIX + name, "");
+    return entry.substring(entry.indexOf(':') + 1);
   }
 }

@@ -47,7 +47,7 @@ public final class FirstMap {
 
   /// Of an empty cluster; in format 1 below peer version 3.
   public ClusterMap empty(int shards, int copies) throws PlacementException {
-    List<MapShard> placed = Placement.of(nodes, shards, copies, refusing);
+    List<MapShard> placed = Placement.of(nodes, shards, copies, refusing, settings);
     ClusterMap map = base(placed);
     if (map.peerVersion() < PeerVersions.WITH_ROSTER && copies == ClusterMap.DEFAULT_COPIES) {
       List<MapNode> plain = nodes.stream().map(node -> node.withShardPorts(0)).toList();
@@ -212,7 +212,8 @@ public final class FirstMap {
   private static List<MapShard> placedOn(List<MapNode> nodes, ClusterMap map, Set<NodeId> refusing)
       throws PlacementException {
     List<MapShard> placed = new ArrayList<>();
-    for (MapShard model : Placement.of(nodes, map.shards().size(), map.copies(), refusing)) {
+    for (MapShard model :
+        Placement.of(nodes, map.shards().size(), map.copies(), refusing, map.settings())) {
       MapShard shard = map.shards().get(placed.size());
       placed.add(founding(model, shard.number(), shard.groupId(), shard.slots()));
     }

@@ -183,6 +183,11 @@ public final class MapEdit {
     return lastShard;
   }
 
+  /// Empty if primaries prefer no zone.
+  String primaryZone() {
+    return ClusterMap.directive(settings, ClusterMap.PRIMARY_ZONE);
+  }
+
   /// Keeps new shards from getting the numbers up to `last`.
   void reserveShards(int last) {
     lastShard = Math.max(lastShard, last);

@@ -53,7 +53,7 @@ public record MapNode(
   }
 
   /// Whether the two do not fail together, and so may be members of one shard.
-  boolean isApartFrom(MapNode other) {
+  public boolean isApartFrom(MapNode other) {
     return !id.equals(other.id) && (zone.isEmpty() || !zone.equals(other.zone));
   }
 

@@ -44,11 +44,16 @@ public final class Placement {
   /// @throws PlacementException if the nodes or their zones are too few
   public static List<MapShard> of(List<MapNode> nodes, int shards, int copies)
       throws PlacementException {
-    return of(nodes, shards, copies, Set.of());
+    return of(nodes, shards, copies, Set.of(), Map.of());
   }
 
-  /// The same if some of the nodes refuse promotion.
-  static List<MapShard> of(List<MapNode> nodes, int shards, int copies, Set<NodeId> refusing)
+  /// The same if some of the nodes refuse promotion, or the settings name a zone for the primaries.
+  static List<MapShard> of(
+      List<MapNode> nodes,
+      int shards,
+      int copies,
+      Set<NodeId> refusing,
+      Map<String, String> settings)
       throws PlacementException {
     checkNodes(nodes);
     checkCopies(copies);
@@ -56,13 +61,21 @@ public final class Placement {
       throw new PlacementException("from 1 to " + SlotRange.SLOTS + " shards, not " + shards);
     }
     Placement placement = new Placement(nodes, copies, refusing);
-    List<MapNode> candidates = placement.primaryCandidates();
+    List<MapNode> candidates =
+        preferring(
+            ClusterMap.directive(settings, ClusterMap.PRIMARY_ZONE), placement.primaryCandidates());
     List<MapShard> placed = new ArrayList<>(shards);
     for (int i = 0; i < shards; i++) {
       MapNode primary = Collections.min(candidates, by(placement.primaries));
       placed.add(placement.place(i + 1, slots(i, shards), primary, copies));
     }
     return placed;
+  }
+
+  /// The candidates in a zone; all of them if it has none.
+  private static List<MapNode> preferring(String zone, List<MapNode> candidates) {
+    List<MapNode> inZone = candidates.stream().filter(node -> node.zone().equals(zone)).toList();
+    return inZone.isEmpty() || zone.isEmpty() ? candidates : inZone;
   }
 
   /// One shard with all slots, whose primary is given.

@@ -44,6 +44,8 @@ public final class PeerDialer {
   /// spared further handshakes, each of which it would log.
   private final Map<NodeId, Channel> olderNodes = new ConcurrentHashMap<>();
 
+  private final RoundTrip roundTrip = new RoundTrip();
+
   /// A dialer whose connections begin without the handshake.
   ///
   /// @param channelType of the kind of the event loops that it will be given
@@ -64,6 +66,11 @@ public final class PeerDialer {
     this.guard = guard;
     this.names = names;
     this.registry = registry;
+  }
+
+  /// The round trip that its connections allow for.
+  public RoundTrip roundTrip() {
+    return roundTrip;
   }
 
   /// Connects to the member with a peer address.
@@ -326,7 +333,7 @@ public final class PeerDialer {
         .group(loop)
         .channel(channelType)
         .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMs)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMs + roundTrip.allowanceMs())
         .handler(
             new ChannelInitializer<>() {
               @Override

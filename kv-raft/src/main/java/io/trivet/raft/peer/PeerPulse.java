@@ -17,10 +17,25 @@ import java.util.function.Function;
 public final class PeerPulse {
   private final Map<NodeAddress, State> states = new ConcurrentHashMap<>();
   private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
+  private final RoundTrip roundTrip;
   private volatile boolean isKept;
   private volatile Set<NodeAddress> warning = Set.of();
   private volatile boolean isSelfWarning;
   private volatile Function<NodeAddress, Contact> contacts = _ -> Contact.MUTUAL;
+
+  /// For a local network.
+  public PeerPulse() {
+    this(new RoundTrip());
+  }
+
+  public PeerPulse(RoundTrip roundTrip) {
+    this.roundTrip = roundTrip;
+  }
+
+  /// How far away the other nodes may be.
+  public RoundTrip roundTrip() {
+    return roundTrip;
+  }
 
   /// Somebody listens from now on.
   public void keep() {

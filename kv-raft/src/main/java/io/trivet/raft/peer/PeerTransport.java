@@ -134,6 +134,11 @@ public final class PeerTransport implements AutoCloseable {
     return peerNames;
   }
 
+  /// The round trip that timeouts allow for.
+  public RoundTrip roundTrip() {
+    return dialer.roundTrip();
+  }
+
   /// What makes the connections to peers.
   public PeerDialer dialer() {
     return dialer;

@@ -50,7 +50,7 @@ final class CandidacyTest {
               new AgentSettings(
                   List.of(A, B),
                   CommitPolicy.DEFAULT,
-                  AgentTimes.DEFAULT,
+                  () -> AgentTimes.DEFAULT,
                   () -> failsOver,
                   () -> true),
               member(B),

@@ -26,7 +26,7 @@ final class RebuiltQuorumTest {
   void rebuild() {
     AgentSettings settings =
         new AgentSettings(
-            List.of(A, B), CommitPolicy.DEFAULT, AgentTimes.DEFAULT, () -> true, () -> true);
+            List.of(A, B), CommitPolicy.DEFAULT, () -> AgentTimes.DEFAULT, () -> true, () -> true);
     new GroupAgent(
             settings,
             member(B),

@@ -33,6 +33,7 @@ final class ReignTest {
   private final HeldReads quorum = new HeldReads();
   private final CommitPoint point = new CommitPoint((epoch, sequence) -> {});
   private long trimSequence;
+  private AgentTimes times = AgentTimes.DEFAULT;
 
   /// Commits wait for the standby while another policy is wanted. A primary that learns of its
   /// successor has not committed what waited.
@@ -181,11 +182,81 @@ final class ReignTest {
         .withPeerVersion(peerVersion);
   }
 
-  /// One that follows an epoch which was given up.
+  /// One that follows an epoch which was given up. I39.
+  @Test
+  void commitsWaitForWhatAReaderHasAppliedUntilItsLeaseExpires() {
+    Reign reign = serving(PAIR);
+    clock.nowNs += AgentTimes.ns(50);
+    assertThat(reign.grantReadLease(member(B), 1))
+        .isEqualTo(new ReadGrant(1, AgentTimes.ns(196), TAIL));
+    point.own(TAIL + 50, TAIL + 50);
+    point.heard(PAIR.epoch(), member(B), TAIL + 50, TAIL + 50, TAIL + 20);
+
+    clock.nowNs += AgentTimes.ns(199);
+    reign.tick(clock.nowNs);
+    assertThat(point.committedSequence()).isEqualTo(TAIL + 20);
+
+    clock.nowNs += AgentTimes.ns(1);
+    reign.tick(clock.nowNs);
+    assertThat(point.committedSequence()).isEqualTo(TAIL + 50);
+    assertThat(reign.grantReadLease(member(B), 2)).isEqualTo(ReadGrant.refusal(2));
+  }
+
+  /// I39.
+  @Test
+  void epochIsReleasedOnlyAfterTheReadLeaseIsReturned() {
+    Reign reign = serving(PAIR);
+    assertThat(reign.grantReadLease(member(B), 2).durationNs()).isPositive();
+    reign.handOver(B, _ -> {});
+    assertThat(reign.grantReadLease(member(B), 3)).isEqualTo(ReadGrant.refusal(3));
+    reign.readLeases().returned(member(B), 1); // sent before the grant arrived
+    reign.handOver(B, _ -> {});
+    assertThat(reign.isStopped()).isFalse();
+
+    reign.readLeases().returned(member(B), 3);
+    reign.handOver(B, _ -> {});
+
+    assertThat(reign.isStopped()).isTrue();
+  }
+
+  @Test
+  void standbyThatCommitsDoNotWaitForGetsNoReadLease() {
+    for (GroupConfig config : List.of(LAX, Configs.lone(AckLevel.WRITTEN))) {
+      assertThat(serving(config).grantReadLease(member(B), 1)).isEqualTo(ReadGrant.refusal(1));
+    }
+  }
+
+  /// I22: a lease of the old length may still run.
+  @Test
+  void leaseDoesNotShrinkWithinAnEpoch() {
+    Reign reign = serving(PAIR);
+    times =
+        new AgentTimes(
+            100, 25, 1, 10, 500, 100, 3000, 500, 1500, 10_000, 5000, 100, 2000, 1000, 1000, 40,
+            125);
+    clock.nowNs += AgentTimes.ns(240);
+    reign.tick(clock.nowNs);
+    quorum.confirm(PAIR);
+
+    assertThat(reign.grantReadLease(member(B), 1).durationNs()).isEqualTo(AgentTimes.ns(245));
+  }
+
+  private Reign serving(GroupConfig config) {
+    Reign reign = reign(config);
+    reign.start();
+    quorum.confirm(config);
+    point.joined(config.epoch(), member(B));
+    point.heard(config.epoch(), member(B), TAIL, TAIL, TAIL);
+    reign.joined(member(B), 0);
+    assertThat(reign.isServing()).isTrue();
+    return reign;
+  }
+
   private Reign reign(GroupConfig appointed) {
     return new Reign(
         new Surroundings(
-            new AgentSettings(List.of(A, B), appointed.policy(), AgentTimes.DEFAULT),
+            new AgentSettings(
+                List.of(A, B), appointed.policy(), () -> times, () -> true, () -> true),
             member(A),
             quorum,
             new Replica(),

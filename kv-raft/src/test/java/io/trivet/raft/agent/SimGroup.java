@@ -101,7 +101,7 @@ final class SimGroup {
   AgentSettings settings(SimNode node) {
     int driftPercent = plant == Plant.NO_WAIT_FOR_THE_OLD_LEASE ? -50 : 1;
     AgentTimes times = times(node.leaseMs, driftPercent, AgentTimes.DEFAULT.promiseMs());
-    return new AgentSettings(founders, policy, times, () -> true, () -> resumes);
+    return new AgentSettings(founders, policy, () -> times, () -> true, () -> resumes);
   }
 
   /// Any other node.

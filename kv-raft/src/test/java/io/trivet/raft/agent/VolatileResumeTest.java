@@ -76,7 +76,7 @@ final class VolatileResumeTest {
   private GroupAgent start(Member self) {
     AgentSettings settings =
         new AgentSettings(
-            List.of(A, B), CommitPolicy.DEFAULT, AgentTimes.DEFAULT, () -> true, () -> true);
+            List.of(A, B), CommitPolicy.DEFAULT, () -> AgentTimes.DEFAULT, () -> true, () -> true);
     GroupAgent agent =
         new GroupAgent(
             settings,

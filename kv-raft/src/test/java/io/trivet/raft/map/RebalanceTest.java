@@ -51,6 +51,23 @@ final class RebalanceTest {
     assertThat(withMoves).isGreaterThan(runs / 2);
   }
 
+  @Test
+  void movesAllPrimariesIntoThePrimaryZone() throws PlacementException {
+    for (long seed : SEEDS) {
+      SimCluster cluster = new SimCluster(randomLayout(new Random(seed)), seed);
+      String zone = cluster.map.nodes().getFirst().zone();
+      cluster.commit(cluster.map.nextWith("config-primary-zone", "2:" + zone));
+      if (!(cluster.planner().rebalance() instanceof PlanResult.Unchanged)) {
+        cluster.run(Planner::rebalance);
+      }
+
+      assertThat(cluster.shards.values())
+          .as("seed %d", seed)
+          .allMatch(shard -> cluster.map.node(shard.config().primary()).zone().equals(zone));
+      assertThat(cluster.planner().rebalance()).isInstanceOf(PlanResult.Unchanged.class);
+    }
+  }
+
   /// In format 1, as an upgraded cluster has it.
   private static ClusterMap randomLayout(Random random) throws PlacementException {
     boolean hasZones = random.nextInt(4) > 0;

@@ -12,6 +12,7 @@ final class OlderRules {
           "cluster|restore-commit",
           "cluster|restore-status",
           "cluster|restore-write",
+          "cluster|round-trip",
           "upgrade",
           "upgrade|finalize",
           "upgrade|help",

@@ -117,7 +117,8 @@ final class NodeBeats {
   ///
   /// @param isPartner whether it beats for this one
   void heard(NodeAddress node, boolean isPartner) {
-    patience.put(node, isPartner ? SILENT_BEATS : SILENT_STATE_BEATS);
+    int extraBeats = pulse.roundTrip().allowanceMs() / BEAT_MS;
+    patience.put(node, isPartner ? SILENT_BEATS + extraBeats : SILENT_STATE_BEATS);
     pulse.set(node, State.BEATS);
   }
 

@@ -68,6 +68,8 @@ public enum CommandFlag {
   REPEATABLE,
   /// Later commands are queued until EXEC.
   OPENS_TRANSACTION,
+  /// May read keys that patterns name, beside those that it declares.
+  READS_BY_PATTERN,
   /// Sets the access clocks of its keys also for a client whose commands leave them.
   ALWAYS_TOUCHES;
 

@@ -7,8 +7,10 @@ import static io.trivet.server.config.OptionDraft.yesNo;
 
 import io.netty.util.NetUtil;
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
+import io.trivet.raft.peer.RoundTrip;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +23,8 @@ public final class ClusterOptions {
   /// What Redis adds to the port of clients.
   private static final int PEER_PORT_ABOVE = 10_000;
 
+  private static final long FAILOVER_TIMEOUTS = 5;
+  private static final String ZONE_PATTERN = "[a-zA-Z0-9._-]{0,64}";
   private static final int MOST_SEEDS = 64;
   private static final int MOST_SHARD_PORTS = 1_000;
 
@@ -51,11 +55,31 @@ public final class ClusterOptions {
                   + " nodes. Allow for a reboot.");
   public static final Option<String> ZONE =
       text("zone")
-          .refusing(zone -> !zone.matches("[a-zA-Z0-9._-]{0,64}"), GroupOptions.NOT_AN_ID)
+          .refusing(zone -> !zone.matches(ZONE_PATTERN), GroupOptions.NOT_AN_ID)
           .byDefault("")
           .means(
               "Failure domain of this cluster node, such as a rack or a data centre. A shard's"
                   + " members are placed in different zones. Set it on all nodes or on none.");
+  static final Option<String> PRIMARY_ZONE =
+      text(ClusterMap.PRIMARY_ZONE)
+          .refusing(zone -> !zone.matches(ZONE_PATTERN), GroupOptions.NOT_AN_ID)
+          .atRunTime()
+          .byDefault("")
+          .means(
+              "Zone in which a new cluster and `kv cluster rebalance` place all primaries. They"
+                  + " fail over to other zones, and return afterwards. Empty spreads them over"
+                  + " all nodes.");
+
+  public static final Option<ReadFrom> READ_FROM =
+      choice("read-from", ReadFrom.class)
+          .atRunTime()
+          .byDefault(ReadFrom.PRIMARY)
+          .means(
+              "Which copy answers reads on a node port. nearest: a standby on the same node or in"
+                  + " the same zone, whenever it has the keys' current values. Writes then wait"
+                  + " until that standby has applied them. Standbys answer none with confirmed-reads"
+                  + " yes or write-policy primary.");
+
   public static final Option<Integer> CLUSTER_PORT =
       integer("cluster-port", 0, LAST_PORT)
           .byDefault(0)
@@ -154,7 +178,7 @@ public final class ClusterOptions {
           .means(
               "Milliseconds for which the node port holds commands for a shard without a"
                   + " primary before it returns an error. A higher value rides out a longer"
-                  + " failover.");
+                  + " failover. Twenty times round-trip-ms is added.");
   public static final Option<ForwardOrdering> FORWARD_ORDERING =
       choice("forward-ordering", ForwardOrdering.class)
           .atRunTime()
@@ -200,6 +224,8 @@ public final class ClusterOptions {
             SHARD_PORTS,
             REPAIR_AFTER,
             ZONE,
+            PRIMARY_ZONE,
+            READ_FROM,
             CLUSTER_PORT,
             CLUSTER_SEEDS,
             CLUSTER_NODES,
@@ -253,6 +279,13 @@ public final class ClusterOptions {
   /// The value of `shard-ports`; 0 if it is not set.
   public static int configuredShardPorts(Config node) {
     return node.get(SHARD_PORTS);
+  }
+
+  /// How long a request waits for a primary. A failover takes several timeouts in a row.
+  public static int forwardTimeoutMs(Config config) {
+    long extraMs =
+        FAILOVER_TIMEOUTS * RoundTrip.allowanceMs(config.get(GroupOptions.ROUND_TRIP_MS));
+    return (int) Math.min(config.get(FORWARD_TIMEOUT_MS) + extraMs, Integer.MAX_VALUE);
   }
 
   /// For how long a node may be missing before its copies are rebuilt elsewhere.

@@ -8,6 +8,7 @@ import static io.trivet.server.config.OptionDraft.yesNo;
 
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.peer.RoundTrip;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -108,6 +109,16 @@ public final class GroupOptions {
                   + " and repairs; 0 means no limit. A change applies to a running transfer. A node"
                   + " sends one transfer and receives one at a time, repairs first. The WAL is"
                   + " replicated without a limit.");
+
+  public static final Option<Integer> ROUND_TRIP_MS =
+      integer("round-trip-ms", 0, RoundTrip.MAX_MS)
+          .atRunTime()
+          .byDefault(0)
+          .means(
+              "Longest round trip between two nodes, in milliseconds; 0 suits a local network."
+                  + " Four times this is added to the lease, the failure detection, elections and"
+                  + " other timeouts between nodes. `kv cluster create` measures it, and `kv doctor`"
+                  + " checks it. A lower value shortens the lease from the next failover on.");
 
   public static final Option<Integer> GROUP_LEASE_MS =
       integer("group-lease-ms", 50, MINUTE_MS)
@@ -213,6 +224,7 @@ public final class GroupOptions {
             CONFIRMED_READS,
             GROUP_AUTO_RESUME,
             TRANSFER_RATE,
+            ROUND_TRIP_MS,
             GROUP_LEASE_MS,
             GROUP_PROMISE_MS,
             GROUP_ELECTION_TIMEOUT_MS,

@@ -82,6 +82,7 @@ public final class Dispatcher implements AutoCloseable {
   private final RemoteCalls remoteCalls;
   private final BlockedClients blocking;
   private final KeyedExecution keyed;
+  private final StandbyExecution leased;
   private final FrameCommits frames;
   private final BlockedRetries retries;
   private final WorkerExecution offload;
@@ -112,6 +113,7 @@ public final class Dispatcher implements AutoCloseable {
     this.keysAhead = new KeysAhead(prefetcher::add, prefetcher::addElement);
     TxnRunner runner = new TxnRunner(services, txn);
     this.keyed = new KeyedExecution(runner, time, blocking, exec, remoteCalls);
+    this.leased = new StandbyExecution(keyed, coldWaits, time, services.observer());
     this.frames = new FrameCommits(services, runner, blocking);
     this.retries = new BlockedRetries(services, txn, time, blocking, keyed, residence);
     this.offload =
@@ -206,6 +208,11 @@ public final class Dispatcher implements AutoCloseable {
     if (route instanceof Route.Local local) { // the common case, ahead of the slower switch
       return at(local, client).serve(client, spec, request);
     }
+    return leave(route, client, spec, request);
+  }
+
+  private RequestState leave(Route route, RoutedClient client, CommandSpec spec, Request request) {
+    Session session = client.session();
     boolean leavesMember =
         route instanceof Route.Forward
             || route instanceof Route.Scatter
@@ -226,6 +233,7 @@ public final class Dispatcher implements AutoCloseable {
     return switch (route) {
       case Route.Local local -> at(local, client).serve(client, spec, request);
       case Route.Forward forward -> remoteRoutes(client).forward(forward, spec, request);
+      case Route.Nearby nearby -> readNearby(nearby, client, spec, request);
       case Route.Scatter scatter -> remoteRoutes(client).scatter(scatter, spec, request);
       case Route.Coordinate coordinate -> coordinate(coordinate, client, spec, request);
       case Route.Redirect(CommandError error) -> refuse(session, spec, error);
@@ -251,6 +259,23 @@ public final class Dispatcher implements AutoCloseable {
         yield RequestState.AGAIN;
       }
     };
+  }
+
+  private RequestState readNearby(
+      Route.Nearby route, RoutedClient client, CommandSpec spec, Request request) {
+    Route.Local local = route.local();
+    if (local == null) {
+      return !services.observer().isMonitored()
+              && remoteRoutes(client).startNearbyRead(route, request)
+          ? RequestState.WAITING
+          : leave(route.otherwise(), client, spec, request);
+    }
+    Dispatcher standby = at(local, client);
+    RequestState outcome =
+        standby.isPaused(client, spec, request)
+            ? RequestState.AGAIN
+            : standby.leased.read(client, spec, request);
+    return outcome != null ? outcome : leave(route.otherwise(), client, spec, request);
   }
 
   private RequestState coordinate(
@@ -412,6 +437,10 @@ public final class Dispatcher implements AutoCloseable {
   /// Executes a part of another node's validated read, which that node counts. It waits only for
   /// the disk and for reservations, and leaves every other case to a transaction.
   private RequestState executeReadRound(RoutedClient client, CommandSpec spec, Request request) {
+    if (client.session().identity().isForStandby()) {
+      RequestState outcome = leased.read(client, spec, request);
+      return outcome != null ? outcome : answer(client.session(), Reply.absentArray(), 0);
+    }
     boolean isPossible =
         spec.has(CommandFlag.READONLY)
             && spec.isDivisible(request)

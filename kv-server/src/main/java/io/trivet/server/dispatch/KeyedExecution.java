@@ -21,9 +21,11 @@ import io.trivet.server.reply.ReplySize;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.SettingsPrefix;
 import io.trivet.server.route.CrossShardRules;
+import io.trivet.server.route.NearbyReads;
 import io.trivet.server.session.CrossShardPrefix;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
+import io.trivet.server.view.LeasedReads;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.keyspace.ColdMissException;
@@ -119,9 +121,28 @@ final class KeyedExecution {
     return answer(session, reply == null ? Reply.absentArray() : reply);
   }
 
+  /// Executes a read, or a round of one, under the read lease of a standby (I39).
+  ///
+  /// @return a reply that depends only on committed frames; null if the primary must answer
+  @Nullable Reply readLeased(Session session, Call call) {
+    LeasedReads lease = session.server().group().leasedReads();
+    if (lease == null || !lease.request()) {
+      return null;
+    }
+    boolean isRound = (session.identity().readRound() & ~SettingsPrefix.AT_STANDBY) != 0;
+    begin(call);
+    txn.readOnly();
+    return runner.<@Nullable Reply>run(() -> {
+      Reply reply = isRound ? readWithVersions(session, call) : lockAndExecute(session, call);
+      return !txn.hidesExpired() && lease.permits(keys(call), txn.observedSequence())
+          ? reply
+          : null;
+    });
+  }
+
   /// Returns null without executing if keys have expired: their deletion has no version yet.
   private @Nullable Reply readWithVersions(Session session, Call call) {
-    boolean executes = session.identity().readRound() == SettingsPrefix.WITH_VERSIONS;
+    boolean executes = (session.identity().readRound() & SettingsPrefix.WITH_VERSIONS) != 0;
     boolean needsValues = executes && CommandTraits.needsValues(call.spec());
     List<Bytes> keys = call.request().words(1, call.request().count());
     locks.clear(txn.keyspace().rules());
@@ -204,7 +225,9 @@ final class KeyedExecution {
       throw new CommandError(ErrorText.WATCH_INSIDE_MULTI);
     }
     begin(call);
-    session.reply(runner.run(() -> watchKeys(session, call)), 0);
+    Reply reply = runner.run(() -> watchKeys(session, call));
+    // Until the watched version is committed, a standby may still answer with an older value.
+    session.reply(reply, NearbyReads.areEnabled(session) ? txn.observedSequence() : 0);
     return RequestState.DONE;
   }
 

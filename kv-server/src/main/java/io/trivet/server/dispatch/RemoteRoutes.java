@@ -27,6 +27,9 @@ public interface RemoteRoutes extends InFlight {
   /// Starts a request across shards as a validated read; returns false if it needs a transaction.
   boolean startValidatedRead(CommandSpec spec, Request request, CommandObserver observer);
 
+  /// Sends a read to a standby on another node; returns false if the primary is to answer.
+  boolean startNearbyRead(Route.Nearby route, Request request);
+
   /// Sends a command to its home on another node.
   RequestState coordinate(ShardFacts home, CommandSpec spec, Request request);
 

@@ -11,11 +11,11 @@ import io.trivet.raft.RosterEntry;
 import io.trivet.raft.ShardIntent;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.AgentSettings;
-import io.trivet.raft.agent.AgentTimes;
 import io.trivet.raft.agent.GroupAgent;
 import io.trivet.raft.agent.Liveness;
 import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.peer.PeerPulse;
+import io.trivet.raft.peer.RoundTrip;
 import io.trivet.server.cluster.host.SplitCopy;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
@@ -107,13 +107,14 @@ final class DataMember implements LogListener {
             view.roles()::settings,
             files::awaitsData,
             answers -> way.open(following, answers, disk));
-    health = new DataPathHealth(log, times(settings), clockNs.getAsLong());
+    MemberTimes times = new MemberTimes(settings, pulse.roundTrip());
+    health = new DataPathHealth(log, times.get(), clockNs.getAsLong());
     transactions = new PrimaryTransactions(data, sessions, threads, this::failed);
     role = role(data);
     RangeTrim trim = new RangeTrim(data, node.clock());
     agent =
         new GroupAgent(
-            agentSettings(settings, node),
+            agentSettings(settings, times, node),
             self,
             quorum,
             replica(data, trim),
@@ -124,7 +125,7 @@ final class DataMember implements LogListener {
     role.agent(agent);
     following.connect(agent, way.open(following, following, disk));
     catchUp = new CatchUp(self, agent, following, spool);
-    failover = oversee(storage, data, view, node, clockNs);
+    failover = oversee(storage, data, view, node, pulse.roundTrip());
     splits = splits(data, trim);
     removal = new StandbyRemoval(data, agent, node.clients(), group, failover);
     role.removal(removal);
@@ -235,11 +236,12 @@ final class DataMember implements LogListener {
       MemberData data,
       GroupView view,
       NodeSurroundings node,
-      LongSupplier clockNs) {
+      RoundTrip roundTrip) {
     sessions.withoutData(() ->
         (log.lastEpoch() == 0 && !files.awaitsData())
             || (following.isVolatile() && !following.isWhole()));
     view.roles().staleness(following::ageMs);
+    view.leasedReads(following.leasedReads());
     GroupVerification verification =
         new GroupVerification(storage, sessions, role::isServing, clockNs);
     role.verification(verification);
@@ -252,7 +254,8 @@ final class DataMember implements LogListener {
             transactions,
             group,
             role::isServing,
-            verification::isBarred);
+            verification::isBarred,
+            roundTrip);
     role.failover(failover);
     view.data(
         new MemberFacts(log, data.watermark(), agent, sessions, following, failover, clockNs),
@@ -452,37 +455,15 @@ final class DataMember implements LogListener {
     return member == null ? null : member.peer();
   }
 
-  private static AgentSettings agentSettings(GroupSettings settings, NodeSurroundings node) {
+  private static AgentSettings agentSettings(
+      GroupSettings settings, MemberTimes times, NodeSurroundings node) {
     return new AgentSettings(
         settings.bootstrap() == GroupSettings.Bootstrap.GROUP
             ? settings.dataMembers().stream().map(GroupMember::id).toList()
             : List.of(),
         settings.policy(),
-        times(settings),
+        times,
         node.failsOver(),
         node.resumes());
-  }
-
-  private static AgentTimes times(GroupSettings settings) {
-    AgentTimes usual = AgentTimes.DEFAULT;
-    return new AgentTimes(
-        settings.leaseMs(),
-        Math.max(10, settings.leaseMs() / 4),
-        usual.driftPercent(),
-        usual.marginMs(),
-        settings.promiseMs(),
-        Math.min(usual.lostPromiseMs(), settings.promiseMs()),
-        Math.max(usual.greetMs(), settings.promiseMs()),
-        settings.promiseMs(),
-        3 * settings.promiseMs(),
-        usual.firstWaitMs(),
-        usual.floorMs(),
-        usual.retryMs(),
-        usual.retryLimitMs(),
-        Math.max(usual.handOverMs(), 2 * settings.promiseMs()),
-        Math.max(
-            usual.beaconMs(), Math.max(2 * settings.promiseMs(), 3 * settings.electionTimeoutMs())),
-        usual.tickMs(),
-        usual.restTickMs());
   }
 }

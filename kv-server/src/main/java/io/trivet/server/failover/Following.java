@@ -4,6 +4,7 @@ import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Member;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.ShardState;
 import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.GroupAgent;
 import io.trivet.raft.group.JoinRule;
@@ -22,6 +23,7 @@ import io.trivet.server.replication.PrimaryTarget;
 import io.trivet.server.replication.StandbyCopy;
 import io.trivet.server.replication.TransferProgress;
 import io.trivet.server.view.GroupFacts;
+import io.trivet.server.view.LeasedReads;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.cold.HotKeys;
 import io.trivet.storage.cold.KeyPreloader;
@@ -78,6 +80,7 @@ final class Following implements StandbyCopy, LinkListener {
   private final ReceivingLog received;
   private final Applying applying;
   private final KeyPreloader preloader;
+  private final StandbyLease readLease;
   private final Executor disk;
   private final LongSupplier clockNs;
   private final Runnable restart;
@@ -129,6 +132,7 @@ final class Following implements StandbyCopy, LinkListener {
     this.received = new ReceivingLog(storage);
     this.applying = new Applying(storage, appliers, this::applied, this::differs, onFailure);
     this.preloader = storage.coldReader().preloader(storage.evictor()::hasSpareMemory);
+    this.readLease = new StandbyLease(storage.keyspace(), watermark, clockNs);
     this.disk = disk;
     this.clockNs = clockNs;
     this.restart = restart;
@@ -204,6 +208,33 @@ final class Following implements StandbyCopy, LinkListener {
   @Override
   public void takeReceipts(ReceiptLog.Batch batch) {
     receipts.add(batch);
+  }
+
+  /// Which reads it may answer in the primary's place.
+  LeasedReads leasedReads() {
+    return readLease;
+  }
+
+  @Override
+  public boolean wantsReadLease() {
+    return readLease.isWanted();
+  }
+
+  @Override
+  public void readLeaseGranted(int epoch, long untilNs) {
+    GroupConfig config = known();
+    ShardState shard = config.shard();
+    if (shard != null
+        && config.epoch() == epoch
+        && ageMs() != ServingState.Standby.NO_STATE
+        && !isUnusable()) {
+      readLease.renew(untilNs, shard.range());
+    }
+  }
+
+  @Override
+  public void dropReadLease() {
+    readLease.drop();
   }
 
   /// The log goes on, and no image takes its place: what has come of one is deleted.
@@ -728,6 +759,7 @@ final class Following implements StandbyCopy, LinkListener {
   }
 
   private void applied() {
+    readLease.applied();
     advance();
     if (awaitsApplier && unappliedBytes() <= maxUnappliedBytes() / 2) {
       awaitsApplier = false;

@@ -20,6 +20,7 @@ import io.trivet.server.view.ForceControl;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.GroupFacts.PrimaryChange;
+import io.trivet.server.view.LeasedReads;
 import io.trivet.server.view.PolicyControl;
 import io.trivet.server.view.ResumeFacts;
 import io.trivet.server.view.ServingState;
@@ -80,6 +81,7 @@ final class GroupView implements GroupAccess {
   private volatile @Nullable ForceControl forces;
   private volatile @Nullable Predicate<NodeAddress> answers;
   private volatile Supplier<@Nullable PrimaryReceipts> receipts = () -> null;
+  private volatile @Nullable LeasedReads leasedReads;
   private volatile BooleanSupplier hasVote = () -> false;
   private volatile Consumer<GroupConfig> watcher = _ -> {};
   private volatile Runnable membersWatcher = () -> {};
@@ -130,6 +132,15 @@ final class GroupView implements GroupAccess {
   /// This member can become primary.
   void receipts(Supplier<@Nullable PrimaryReceipts> current) {
     receipts = current;
+  }
+
+  void leasedReads(LeasedReads reads) {
+    leasedReads = reads;
+  }
+
+  @Override
+  public @Nullable LeasedReads leasedReads() {
+    return leasedReads;
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.trivet.raft.Roster;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.GroupAgent;
 import io.trivet.raft.agent.HandOver;
+import io.trivet.raft.peer.RoundTrip;
 import io.trivet.server.replication.SessionProgress;
 import io.trivet.server.replication.StandbySessions;
 import io.trivet.server.view.FailoverControl;
@@ -71,6 +72,7 @@ final class PlannedFailover implements FailoverControl {
   private final AgentScheduler group;
   private final BooleanSupplier isServing;
   private final Predicate<NodeId> isBarred;
+  private final RoundTrip roundTrip;
   private volatile GroupFacts.Failover stage = GroupFacts.Failover.NONE;
   private volatile @Nullable Plan plan;
   private long syncRequestedAt;
@@ -103,7 +105,8 @@ final class PlannedFailover implements FailoverControl {
       PrimaryTransactions transactions,
       AgentScheduler group,
       BooleanSupplier isServing,
-      Predicate<NodeId> isBarred) {
+      Predicate<NodeId> isBarred,
+      RoundTrip roundTrip) {
     this.storage = data.storage();
     this.agent = agent;
     this.sessions = sessions;
@@ -115,6 +118,7 @@ final class PlannedFailover implements FailoverControl {
     this.group = group;
     this.isServing = isServing;
     this.isBarred = isBarred;
+    this.roundTrip = roundTrip;
   }
 
   GroupFacts.Failover stage() {
@@ -192,12 +196,20 @@ final class PlannedFailover implements FailoverControl {
     return stage == GroupFacts.Failover.WAITING_FOR_STANDBY && plan == begun;
   }
 
+  /// Read leases end first, within one lease at most, while commands still run.
   private synchronized void start(Plan begun, long forMs) {
-    if (isWaiting(begun)) {
+    if (isWaiting(begun) && agent.commitPoint().hasReaders()) {
+      agent.recallReadLeases();
+      group.after(LOOK_AGAIN_NS, () -> start(begun, forMs));
+    } else if (isWaiting(begun)) {
       LOG.info("planned failover started to={}", begun);
-      deadlineNs = group.nowNs() + TimeUnit.MILLISECONDS.toNanos(forMs);
+      int extraMs = roundTrip.allowanceMs(); // once for the transactions, and once for the rest
+      deadlineNs =
+          group.nowNs()
+              + TimeUnit.MILLISECONDS.toNanos(forMs)
+              + TimeUnit.MILLISECONDS.toNanos(2L * extraMs);
       syncRequestedAt = -1;
-      long waitNs = TimeUnit.MILLISECONDS.toNanos(Math.min(forMs / 2, TRANSACTIONS_MS));
+      long waitNs = TimeUnit.MILLISECONDS.toNanos(Math.min(forMs / 2, TRANSACTIONS_MS) + extraMs);
       awaitTransactions(begun, transactions.drain(), group.nowNs() + waitNs);
     }
   }

@@ -9,6 +9,7 @@ import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.AgentListener;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.GroupAgent;
+import io.trivet.raft.agent.ReadGrant;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.receipt.PrimaryReceipts;
@@ -322,6 +323,16 @@ final class PrimaryRole implements AgentListener, SessionListener {
   }
 
   @Override
+  public void readLeaseWanted(int epoch, Member member, long request, Consumer<ReadGrant> answer) {
+    required().grantReadLease(epoch, member, request, answer);
+  }
+
+  @Override
+  public void readLeaseReturned(int epoch, Member member, long request) {
+    required().readLeaseReturned(epoch, member, request);
+  }
+
+  @Override
   public void leaving(int epoch, Member member) {
     StandbyRemoval told = removal;
     if (told != null) {
@@ -340,7 +351,9 @@ final class PrimaryRole implements AgentListener, SessionListener {
   @Override
   public void acked(
       int epoch, Member member, long writtenSequence, long durableSequence, long appliedSequence) {
-    required().commitPoint().heard(epoch, member, writtenSequence, durableSequence);
+    required()
+        .commitPoint()
+        .heard(epoch, member, writtenSequence, durableSequence, appliedSequence);
     copies.heard(member.node(), writtenSequence, durableSequence);
   }
 

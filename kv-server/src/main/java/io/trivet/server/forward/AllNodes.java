@@ -113,7 +113,7 @@ final class AllNodes {
   private Consumer<WholeReply> within(int timeoutMs, Consumer<WholeReply> part) {
     AtomicReference<Consumer<WholeReply>> next = new AtomicReference<>(part);
     Consumer<WholeReply> once = reply -> next.getAndSet(WholeReply::release).accept(reply);
-    lanes.schedule(() -> pending.goOn(() -> once.accept(nodeDown())), timeoutMs);
+    lanes.schedule(() -> pending.goOn(() -> once.accept(nodeDown())), lanes.extended(timeoutMs));
     return once;
   }
 

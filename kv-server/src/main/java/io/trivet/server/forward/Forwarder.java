@@ -43,6 +43,7 @@ final class Forwarder implements RemoteRoutes {
   private final RemoteHome remoteHome;
   private final KeyVersions versions;
   private final PipelineBatcher batcher;
+  private final StandbyRequests standbys;
   private final ValidatedReads validatedReads;
 
   Forwarder(Client client, LaneLoop lanes, CommandTable commands, LocalShards members) {
@@ -57,7 +58,8 @@ final class Forwarder implements RemoteRoutes {
     this.versions = new KeyVersions(client.session(), lanes, pending);
     this.remoteHome = new RemoteHome(client, lanes, pending, ownLane, scripts, versions);
     this.batcher = new PipelineBatcher(client, commands);
-    this.validatedReads = new ValidatedReads(client, lanes, pending);
+    this.standbys = new StandbyRequests(client, lanes, pending);
+    this.validatedReads = new ValidatedReads(client, lanes, pending, standbys);
     client.session().whenTrackingIsSet(this::trackingSet);
     followTracking();
   }
@@ -132,7 +134,12 @@ final class Forwarder implements RemoteRoutes {
 
   @Override
   public boolean startValidatedRead(CommandSpec spec, Request request, CommandObserver observer) {
-    return validatedReads.start(spec, request, observer);
+    return validatedReads.start(spec, request, observer, ownLane.watchedShard() != 0);
+  }
+
+  @Override
+  public boolean startNearbyRead(Route.Nearby route, Request request) {
+    return standbys.start(route, request);
   }
 
   @Override

@@ -441,7 +441,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     boolean isHeard = loop.cluster().facts().isHeard(node);
     isHandingOver = now == null && isHeard;
     long endNs = now == null ? loop.deadlineNs(servedNs) : isReady ? lastWordNs : nowNs;
-    boolean isUngreeted = !isReady && nowNs - openedNs > ns(GREETING_MS);
+    boolean isUngreeted = !isReady && nowNs - openedNs > ns(loop.extended(GREETING_MS));
     boolean isDead = channel != null && KeepAlive.isLaneDead(channel);
     boolean isUrgent = lane.isPrivate() && (sent.isEmpty() || !isHeard);
     if (isUngreeted || isDead || (!isServing && (isUrgent || nowNs - endNs >= 0))) {

@@ -80,6 +80,11 @@ final class LaneLoop implements Executor {
     return found.lane;
   }
 
+  /// The lane to the standby of a shard on a node.
+  Lane standbyLane(int shard, NodeId node, int protocol) {
+    return lane(new Way(new Target.Standby(shard, node), protocol, 0));
+  }
+
   /// The lane for requests to a node as a whole. Its replies are in RESP2.
   Lane nodeLane(NodeId node) {
     return lane(new Way(new Target.Node(node), RespEncoder.RESP2, 0));
@@ -105,6 +110,11 @@ final class LaneLoop implements Executor {
 
   PeerTransport transport() {
     return transport;
+  }
+
+  /// A timeout for a local network, extended for the round trip.
+  int extended(int timeoutMs) {
+    return timeoutMs + transport.roundTrip().allowanceMs();
   }
 
   ClusterAccess cluster() {

@@ -55,7 +55,12 @@ public final class MessageRelay implements Relay {
     this.cluster = cluster;
     this.loop =
         new LaneLoop(
-            executor, transport, cluster, () -> PATIENCE_MS, clock, ByteBufAllocator.DEFAULT);
+            executor,
+            transport,
+            cluster,
+            () -> PATIENCE_MS + transport.roundTrip().allowanceMs(),
+            clock,
+            ByteBufAllocator.DEFAULT);
   }
 
   /// Relays the messages of a node's channels from now on, and announces their subscribers.
@@ -125,7 +130,8 @@ public final class MessageRelay implements Relay {
     }
 
     private boolean isAnswering() {
-      return !isAway && loop.nowNs() - askedNs < TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
+      return !isAway
+          && loop.nowNs() - askedNs < TimeUnit.MILLISECONDS.toNanos(loop.extended(PATIENCE_MS));
     }
 
     void tell(Request request) {

@@ -260,9 +260,9 @@ final class PendingRequests implements Asker {
     return parcel;
   }
 
-  /// The same for a round of a validated read.
-  void read(ShardFacts shard, Request request, int round, Consumer<WholeReply> answered) {
-    var _ = send(lane(shard), request, settings() | round, false, answered);
+  /// The same for a read with flags among [SettingsPrefix#READ_ROUNDS].
+  void read(Lane lane, Request request, int round, Consumer<WholeReply> answered) {
+    var _ = send(lane, request, settings() | round, false, answered);
     isAwaited = true;
   }
 

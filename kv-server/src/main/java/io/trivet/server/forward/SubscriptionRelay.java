@@ -80,7 +80,7 @@ final class SubscriptionRelay implements SubscriptionListener {
               feeds.values().stream().map(Feed::confirmation).toArray(CompletableFuture[]::new));
       var _ = all.thenRun(action);
       if (!all.isDone()) {
-        loop.schedule(() -> all.complete(null), CONFIRM_MS);
+        loop.schedule(() -> all.complete(null), loop.extended(CONFIRM_MS));
       }
     });
   }
@@ -155,7 +155,8 @@ final class SubscriptionRelay implements SubscriptionListener {
 
     /// Completes when the node has confirmed all that was added; at once if it has stalled.
     CompletableFuture<Boolean> confirmation() {
-      if (!isAsking || loop.nowNs() - askedNs > TimeUnit.MILLISECONDS.toNanos(CONFIRM_MS)) {
+      if (!isAsking
+          || loop.nowNs() - askedNs > TimeUnit.MILLISECONDS.toNanos(loop.extended(CONFIRM_MS))) {
         return CompletableFuture.completedFuture(true);
       }
       waiters.add(new Waiter(queued, new CompletableFuture<>()));

@@ -123,6 +123,31 @@ sealed interface Target {
     }
   }
 
+  /// The copy of a shard on one node, for reads under its lease.
+  record Standby(int shard, NodeId node) implements Target {
+    @Override
+    public @Nullable Place find(ClusterFacts facts) {
+      ShardFacts found = facts.shard(shard);
+      Place host = new Node(node).find(facts);
+      return found == null || host == null ? null : new Place(host.node(), found.id());
+    }
+
+    @Override
+    public long lastServedNs(ClusterFacts facts, long nowNs) {
+      return nowNs;
+    }
+
+    @Override
+    public String absence(ClusterFacts facts) {
+      return ErrorText.CLUSTER_DOWN.text();
+    }
+
+    @Override
+    public String toString() {
+      return "shard-" + shard + "@" + node;
+    }
+  }
+
   /// The member that owns a node's port.
   record Node(NodeId id) implements Target {
     @Override

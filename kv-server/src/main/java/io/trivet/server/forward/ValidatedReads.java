@@ -1,6 +1,7 @@
 package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
+import io.trivet.raft.NodeId;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyPartition;
@@ -8,6 +9,7 @@ import io.trivet.server.execute.Client;
 import io.trivet.server.execute.CommandObserver;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.SettingsPrefix;
+import io.trivet.server.route.NearbyReads;
 import io.trivet.server.session.Session;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClusterFacts;
@@ -16,13 +18,15 @@ import io.trivet.storage.value.Bytes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a client's MGET, EXISTS or TOUCH across shards without reservations (T15, ADR 0163).
 ///
 /// Each shard returns its part with the versions of its keys. When all have answered, each returns
 /// the versions again. After a difference or an error, the request is routed again and becomes a
-/// transaction.
+/// transaction. With `read-from nearest`, a first try uses standbys (ADR 0183).
 ///
 /// Threads: the client's event loop. The client has nothing else in flight.
 final class ValidatedReads {
@@ -33,6 +37,7 @@ final class ValidatedReads {
   private final Client client;
   private final LaneLoop lanes;
   private final PendingRequests pending;
+  private final StandbyRequests standbys;
 
   /// How many more reads become transactions, including the one that has failed.
   private int readsToSkip;
@@ -40,17 +45,22 @@ final class ValidatedReads {
   /// Doubles with each failure, so that contended or large values are rarely read twice.
   private int backoffReads = 1;
 
-  ValidatedReads(Client client, LaneLoop lanes, PendingRequests pending) {
+  ValidatedReads(Client client, LaneLoop lanes, PendingRequests pending, StandbyRequests standbys) {
     this.client = client;
     this.lanes = lanes;
     this.pending = pending;
+    this.standbys = standbys;
   }
 
   /// Starts a well-formed request; returns false if it needs a transaction.
-  boolean start(CommandSpec spec, Request request, CommandObserver observer) {
+  ///
+  /// @param isWatching whether the client has forwarded a WATCH
+  boolean start(CommandSpec spec, Request request, CommandObserver observer, boolean isWatching) {
     ClusterFacts facts = lanes.cluster().facts();
+    boolean isNearby =
+        !isWatching && NearbyReads.applyTo(client.session(), spec) && standbys.admits(request);
     if (!isSmallRead(spec, request)
-        || !isPlainClient()
+        || !(isNearby || isPlainClient())
         || observer.isMonitored() // it would see a failed read twice
         || !pending.allowsFlags()
         || !facts.coversAllSlots()) {
@@ -60,7 +70,7 @@ final class ValidatedReads {
       readsToSkip--;
       return false;
     }
-    return new Read(spec, request.copy(), facts, observer).start();
+    return new Read(spec, request.copy(), facts, observer, isNearby).start();
   }
 
   private static boolean isSmallRead(CommandSpec spec, Request request) {
@@ -83,13 +93,21 @@ final class ValidatedReads {
     private final CommandObserver observer;
     private final KeyPartition parts;
     private final ShardFacts[] shards;
+    private final Lane[] partLanes;
     private final @Nullable WholeReply[] results;
     private final @Nullable Bytes[] versions;
     private final long startedNs = lanes.nowNs();
+    private boolean usesStandbys;
+    private int lostStandbyConnections;
     private int awaited;
     private boolean hasEnded;
 
-    Read(CommandSpec spec, Request request, ClusterFacts facts, CommandObserver observer) {
+    Read(
+        CommandSpec spec,
+        Request request,
+        ClusterFacts facts,
+        CommandObserver observer,
+        boolean isNearby) {
       this.spec = spec;
       this.request = request;
       this.observer = observer;
@@ -98,6 +116,19 @@ final class ValidatedReads {
       Arrays.setAll(shards, i -> Objects.requireNonNull(facts.shard(parts.shards().get(i))));
       this.results = new WholeReply[shards.length];
       this.versions = new Bytes[shards.length];
+      this.partLanes = new Lane[shards.length];
+      for (int i = 0; i < shards.length; i++) {
+        NodeId standby =
+            isNearby ? NearbyReads.standby(shards[i], facts, lanes.cluster().self()) : null;
+        partLanes[i] =
+            standby == null ? pending.lane(shards[i]) : standbys.lane(shards[i], standby);
+        usesStandbys |= standby != null;
+      }
+    }
+
+    /// A standby that has restarted between the rounds has forgotten the versions of deletions.
+    private int countLostStandbyConnections() {
+      return usesStandbys ? Stream.of(partLanes).mapToInt(Lane::lostConnections).sum() : 0;
     }
 
     /// A transaction waits for a missing primary itself, and names the shard in its error.
@@ -107,6 +138,10 @@ final class ValidatedReads {
           return false;
         }
       }
+      if (!usesStandbys && !isPlainClient()) {
+        return false;
+      }
+      lostStandbyConnections = countLostStandbyConnections();
       send(SettingsPrefix.WITH_VERSIONS);
       return true;
     }
@@ -116,8 +151,12 @@ final class ValidatedReads {
       try {
         for (int i = 0; i < shards.length; i++) {
           int part = i;
-          pending.read(
-              shards[i], parts.requests().get(i), round, reply -> receive(round, part, reply));
+          Consumer<WholeReply> answered = reply -> receive(round, part, reply);
+          if (partLanes[i].target() instanceof Target.Standby) {
+            standbys.send(partLanes[i], parts.requests().get(i), round, answered);
+          } else {
+            pending.read(partLanes[i], parts.requests().get(i), round, answered);
+          }
         }
       } catch (OutOfMemoryError e) {
         release(); // the client is closed
@@ -142,7 +181,8 @@ final class ValidatedReads {
       if (--awaited > 0) {
         return;
       }
-      if (Arrays.asList(versions).contains(null)) {
+      if (Arrays.asList(versions).contains(null)
+          || lostStandbyConnections != countLostStandbyConnections()) {
         fallBack();
       } else if (isFirstRound) {
         send(SettingsPrefix.ONLY_VERSIONS);
@@ -189,6 +229,10 @@ final class ValidatedReads {
 
     private void fallBack() {
       release();
+      if (usesStandbys) {
+        standbys.decline(request);
+        return;
+      }
       readsToSkip = backoffReads;
       backoffReads = Math.min(2 * backoffReads, MAX_BACKOFF_READS);
       pending.routeAgain(request);

@@ -12,6 +12,7 @@ import io.trivet.server.tls.HandshakeFailure;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.GroupFacts.Role;
+import io.trivet.server.view.LeasedReads;
 import io.trivet.server.view.ServingState;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
@@ -79,7 +80,14 @@ public final class GroupMetrics {
     }
   }
 
+  private double leased(ToDoubleFunction<LeasedReads> count) {
+    LeasedReads reads = group.leasedReads();
+    return reads == null ? 0 : count.applyAsDouble(reads);
+  }
+
   private void bindCopy() {
+    metrics.bind(MetricSpecs.STANDBY_READS_TRIED, () -> leased(LeasedReads::requested));
+    metrics.bind(MetricSpecs.STANDBY_READS_ANSWERED, () -> leased(LeasedReads::permitted));
     bind(MetricSpecs.GROUP_LEASE, facts -> facts.leaseRemainingMs() / MS_PER_SECOND);
     metrics.bind(MetricSpecs.GROUP_DIFFERENCES, () -> (double) group.verifications().differences());
     bind(MetricSpecs.GROUP_APPLIED, facts -> facts.log().applied());

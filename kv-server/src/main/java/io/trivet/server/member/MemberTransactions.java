@@ -46,7 +46,7 @@ record MemberTransactions(Node node, Listener listener, Services services, Store
         data.stalls(),
         parts.intercept(FrameRunner.class, listener.dispatcherOf(loop).frames()),
         shard -> parts.intercept(ShardBranches.class, branches(shard)),
-        () -> config.get(ClusterOptions.FORWARD_TIMEOUT_MS),
+        () -> ClusterOptions.forwardTimeoutMs(config),
         node.clock(),
         node.runtime().random());
   }

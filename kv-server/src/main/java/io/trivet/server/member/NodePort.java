@@ -190,7 +190,7 @@ public final class NodePort {
             Objects.requireNonNull(transport),
             views.apply(ClusterAccess.NO_SHARD),
             node.commands(),
-            () -> config.get(ClusterOptions.FORWARD_TIMEOUT_MS),
+            () -> ClusterOptions.forwardTimeoutMs(config),
             node.clock(),
             node.runtime().allocator());
     ClusterSnapshots snapshots = new ClusterSnapshots(node, config, table::facts, forwarding);

@@ -251,6 +251,14 @@ public final class MetricSpecs {
       gauge(
           "trivet_group_lease_seconds",
           "Time for which the primary may still answer; 0 on other nodes.");
+  public static final MetricSpec STANDBY_READS_TRIED =
+      counter(
+          "trivet_standby_reads_tried_total",
+          "Reads that this standby tried under read-from nearest.");
+  public static final MetricSpec STANDBY_READS_ANSWERED =
+      counter(
+          "trivet_standby_reads_answered_total",
+          "Those that it answered; the others waited for the disk or went to the primary.");
   public static final MetricSpec GROUP_APPLIED =
       gauge("trivet_group_applied_sequence", "WAL position applied to the keyspace.");
   public static final MetricSpec GROUP_STANDBY_LAG_BYTES =
@@ -449,6 +457,8 @@ public final class MetricSpecs {
             List.of(
                 GROUP_DIFFERENCES,
                 GROUP_LEASE,
+                STANDBY_READS_TRIED,
+                STANDBY_READS_ANSWERED,
                 GROUP_APPLIED,
                 GROUP_STANDBY_LAG_BYTES,
                 GROUP_STANDBY_LAG,

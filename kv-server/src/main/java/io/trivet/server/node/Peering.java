@@ -105,6 +105,7 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
               versions,
               tombstones,
               others);
+      side.transport().roundTrip().follow(() -> config.get(GroupOptions.ROUND_TRIP_MS));
       all.forEach(member -> lookUp(side, guard, member));
       side.transfers().limit(() -> config.get(GroupOptions.TRANSFER_RATE));
       GroupMetrics.bindVotes(node.metrics(), side.raft().votes());

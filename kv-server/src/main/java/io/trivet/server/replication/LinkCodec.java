@@ -21,6 +21,9 @@ import io.trivet.server.replication.LinkMessage.ImageDone;
 import io.trivet.server.replication.LinkMessage.ImageOffer;
 import io.trivet.server.replication.LinkMessage.ImageRequest;
 import io.trivet.server.replication.LinkMessage.ImageWanted;
+import io.trivet.server.replication.LinkMessage.ReadLease;
+import io.trivet.server.replication.LinkMessage.ReadLeaseReturned;
+import io.trivet.server.replication.LinkMessage.ReadLeaseWanted;
 import io.trivet.server.replication.LinkMessage.Receipts;
 import io.trivet.server.replication.LinkMessage.Refused;
 import io.trivet.server.replication.LinkMessage.SpoolWanted;
@@ -81,6 +84,9 @@ import org.jspecify.annotations.Nullable;
 /// | 22 | RECEIPTS | reset u8, length u32, chunks as in [io.trivet.server.receipt.ConnectionReceipts] | |
 /// | 23 | HOT_KEYS_WANTED | cursor u64 | |
 /// | 24 | HOT_KEY_PAGE | next cursor u64, count u16, count x (database u32, length u32, key) | |
+/// | 25 | READ_LEASE_WANTED | request u64 | |
+/// | 26 | READ_LEASE | request u64, duration ns u64, from u64 | |
+/// | 27 | READ_LEASE_RETURNED | request u64 | |
 ///
 /// Types 15 to 20 and 22 are sent only in a session of peer version 3 or later, and the later types
 /// from version 4 on.
@@ -206,6 +212,7 @@ final class LinkCodec {
       case Hello _, Welcome _, Refused _, Follow _, ImageWanted _, Beat _, Ack _ -> null;
       case ImageOffer _, ImageRequest _, ImageDone _, Differs _, Receipts _ -> null;
       case HotKeysWanted _, HotKeyPage _ -> null;
+      case ReadLeaseWanted _, ReadLease _, ReadLeaseReturned _ -> null;
       case TransferWanted _, SpoolWanted _, Spooled _, Status _, SyncWanted _, CloneWanted _ ->
           null;
     };

@@ -5,6 +5,7 @@ import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.Incarnation;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.agent.ReadGrant;
 import io.trivet.raft.field.FieldReader;
 import io.trivet.raft.field.FieldWriter;
 import io.trivet.raft.group.Lineage;
@@ -24,6 +25,9 @@ import io.trivet.server.replication.LinkMessage.ImageDone;
 import io.trivet.server.replication.LinkMessage.ImageOffer;
 import io.trivet.server.replication.LinkMessage.ImageRequest;
 import io.trivet.server.replication.LinkMessage.ImageWanted;
+import io.trivet.server.replication.LinkMessage.ReadLease;
+import io.trivet.server.replication.LinkMessage.ReadLeaseReturned;
+import io.trivet.server.replication.LinkMessage.ReadLeaseWanted;
 import io.trivet.server.replication.LinkMessage.Receipts;
 import io.trivet.server.replication.LinkMessage.Refused;
 import io.trivet.server.replication.LinkMessage.SpoolWanted;
@@ -83,6 +87,9 @@ final class LinkFields {
       case Receipts _ -> 22;
       case HotKeysWanted _ -> 23;
       case HotKeyPage _ -> 24;
+      case ReadLeaseWanted _ -> 25;
+      case ReadLease _ -> 26;
+      case ReadLeaseReturned _ -> 27;
     };
   }
 
@@ -122,6 +129,10 @@ final class LinkFields {
           out.flag(isReset).bytes(chunks.array());
       case HotKeysWanted wanted -> out.u64(wanted.cursor());
       case HotKeyPage hot -> write(hot.page(), out);
+      case ReadLeaseWanted wanted -> out.u64(wanted.request());
+      case ReadLease(_, _, ReadGrant grant) ->
+          out.u64(grant.request()).u64(grant.durationNs()).u64(grant.fromSequence());
+      case ReadLeaseReturned returned -> out.u64(returned.request());
     }
   }
 
@@ -160,6 +171,9 @@ final class LinkFields {
           new Receipts(epoch, session, new Batch(in.flag(), Bytes.of(in.bytes(Batch.MAX_BYTES))));
       case 23 -> new HotKeysWanted(epoch, session, in.u64());
       case 24 -> new HotKeyPage(epoch, session, hotKeys(in));
+      case 25 -> new ReadLeaseWanted(epoch, session, in.u64());
+      case 26 -> new ReadLease(epoch, session, new ReadGrant(in.u64(), in.u64(), in.u64()));
+      case 27 -> new ReadLeaseReturned(epoch, session, in.u64());
       default -> throw new MalformedMessageException("a message of type " + type);
     };
   }

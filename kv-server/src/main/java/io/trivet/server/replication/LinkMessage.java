@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.agent.ReadGrant;
 import io.trivet.raft.group.Lineage;
 import io.trivet.server.receipt.ReceiptLog;
 import io.trivet.storage.cold.HotKeys;
@@ -181,4 +182,15 @@ sealed interface LinkMessage {
 
   /// Primary: the reply to [HotKeysWanted].
   record HotKeyPage(int epoch, long session, HotKeys page) implements LinkMessage {}
+
+  /// Standby: it wants a read lease (ADR 0183).
+  ///
+  /// @param request counts from 1 in each session
+  record ReadLeaseWanted(int epoch, long session, long request) implements LinkMessage {}
+
+  /// Primary: the reply to [ReadLeaseWanted].
+  record ReadLease(int epoch, long session, ReadGrant grant) implements LinkMessage {}
+
+  /// Standby: it has dropped its lease after the refusal of a request.
+  record ReadLeaseReturned(int epoch, long session, long request) implements LinkMessage {}
 }

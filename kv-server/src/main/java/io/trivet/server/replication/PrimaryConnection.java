@@ -86,6 +86,7 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
   private long endSequence;
   private volatile @Nullable FrameInbox inbox;
   private volatile @Nullable ImageReceiver image;
+  private volatile @Nullable ReadLeaseRenewal readLease;
 
   /// @param blocking where the copy may wait for a disk; in order
   /// @param lost told once, when the connection is over and this end did not stop it
@@ -135,11 +136,15 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// More is applied: worth an acknowledgement of its own only if no other comes.
+  /// More is applied: worth an acknowledgement of its own only if no other comes, or if commits
+  /// wait for it.
   ///
   /// Threads: any.
   void applied() {
-    if (!isAppliedTold.get() && isAppliedTold.compareAndSet(false, true)) {
+    ReadLeaseRenewal renewal = readLease;
+    if (renewal != null && renewal.isActive()) {
+      advanced();
+    } else if (!isAppliedTold.get() && isAppliedTold.compareAndSet(false, true)) {
       var _ = link.loop().schedule(this::appliedTold, APPLIED_DELAY_MS, TimeUnit.MILLISECONDS);
     }
   }
@@ -295,6 +300,7 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
       case LinkMessage.CloneWanted wanted when state == State.FOLLOWING ->
           copy.cloneRequested(wanted.request());
       case LinkMessage.HotKeyPage hot -> hotKeys.take(hot.page());
+      case LinkMessage.ReadLease lease when readLease != null -> readLease.take(lease.grant());
       default ->
           throw new MalformedMessageException(
               message.getClass().getSimpleName() + " while " + state);
@@ -366,6 +372,9 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
 
     followsSinceNs = link.clock().monotonicNs();
     inbox = new FrameInbox(copy, sequence, settings.windowBytes());
+    if (version >= PeerVersions.WITH_READ_LEASES) {
+      readLease = new ReadLeaseRenewal(link, copy, target.epoch(), session);
+    }
     LOG.info(
         "following node={} epoch={} session={} from={}",
         target.node(),
@@ -450,6 +459,10 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
     if (isCaughtUp && version >= PeerVersions.WITH_HOT_KEYS) {
       hotKeys.tick();
     }
+    ReadLeaseRenewal renewal = readLease;
+    if (isCaughtUp && renewal != null) {
+      renewal.tick();
+    }
     link.atNextBeat(this::tick);
   }
 
@@ -465,6 +478,10 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
     }
     boolean wasStable = isStable();
     state = State.CLOSED;
+    ReadLeaseRenewal renewal = readLease;
+    if (renewal != null) {
+      renewal.stop();
+    }
     LOG.atLevel(target.epoch() == 0 ? Level.DEBUG : Level.INFO)
         .log(
             "connection to the primary closed node={} epoch={} session={} loss={} reason={}",

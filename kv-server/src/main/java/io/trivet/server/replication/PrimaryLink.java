@@ -287,6 +287,8 @@ public final class PrimaryLink {
             listener.lost(wanted.epoch(), Loss.RESET);
           }
         };
-    var _ = loop.schedule(due, settings.helloMs() / PROBES_PER_HELLO, TimeUnit.MILLISECONDS);
+    int farMs = 2 * dialer.roundTrip().allowanceMs(); // for TCP, TLS and both handshakes
+    var _ =
+        loop.schedule(due, settings.helloMs() / PROBES_PER_HELLO + farMs, TimeUnit.MILLISECONDS);
   }
 }

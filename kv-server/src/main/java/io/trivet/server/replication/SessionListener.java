@@ -1,7 +1,9 @@
 package io.trivet.server.replication;
 
 import io.trivet.raft.Member;
+import io.trivet.raft.agent.ReadGrant;
 import io.trivet.storage.digest.SlotDifference;
+import java.util.function.Consumer;
 
 /// Hears of the standbys of one primary.
 ///
@@ -19,6 +21,16 @@ public interface SessionListener {
 
   /// The member asks to be removed from the in-sync set, and repeats that until it leaves.
   default void leaving(int epoch, Member member) {}
+
+  /// The member asks for a read lease.
+  ///
+  /// @param answer told at most once, on any thread, in the order of the requests
+  default void readLeaseWanted(int epoch, Member member, long request, Consumer<ReadGrant> answer) {
+    answer.accept(ReadGrant.refusal(request));
+  }
+
+  /// The member has dropped its read lease after the refusal of a request.
+  default void readLeaseReturned(int epoch, Member member, long request) {}
 
   /// What the member holds, of this primary's log; none of the three falls within a session.
   ///

@@ -99,6 +99,17 @@ public interface StandbyCopy {
     done.run();
   }
 
+  /// Whether clients want to read this copy under a lease.
+  default boolean wantsReadLease() {
+    return false;
+  }
+
+  /// Until this monotonic time, the primary of `epoch` commits only what this copy has applied.
+  default void readLeaseGranted(int epoch, long untilNs) {}
+
+  /// On return, no read may rely on a lease that was granted before.
+  default void dropReadLease() {}
+
   /// Whether a full resync of this copy would restore the redundancy of its group.
   boolean isRepair();
 

@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.agent.ReadGrant;
 import io.trivet.raft.peer.FrameDecoder;
 import io.trivet.raft.peer.SocketText;
 import io.trivet.server.replication.LinkMessage.Ack;
@@ -84,8 +85,13 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
   private volatile long levelNs;
   private volatile CopyStatus status = CopyStatus.UNREPORTED;
   private volatile @Nullable ImageSender image;
+
+  /// 0 while the standby asks for read leases: it answers only what it knows to be committed.
+  private volatile int markDelayMs = MARK_DELAY_MS;
+
   private boolean hadImage;
   private boolean isListingHotKeys;
+  private boolean wantsReadLease; // since the last tick
 
   /// Fixed by the greeting.
   private record Greeted(
@@ -121,7 +127,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
   /// Threads: any.
   void committed() {
     if (!isMarkDue.get() && isMarkDue.compareAndSet(false, true)) {
-      var _ = link.loop().schedule(this::tellMark, MARK_DELAY_MS, TimeUnit.MILLISECONDS);
+      var _ = link.loop().schedule(this::tellMark, markDelayMs, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -271,6 +277,13 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
           sendImage(wanted.partial(), wanted.isRepair());
       case LinkMessage.HotKeysWanted wanted when state == State.FOLLOWING ->
           sendHotKeys(wanted.cursor());
+      case LinkMessage.ReadLeaseWanted wanted when state == State.FOLLOWING ->
+          grantReadLease(wanted.request());
+      case LinkMessage.ReadLeaseReturned returned when state == State.FOLLOWING ->
+          known()
+              .tenure()
+              .listener()
+              .readLeaseReturned(known().epoch(), known().member(), returned.request());
       case Differs differs when state == State.JOINING -> differs(differs);
       case ImageRequest request when state == State.IMAGE && image != null ->
           image.requested(request);
@@ -440,6 +453,29 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
         this::close);
   }
 
+  private void grantReadLease(long request) {
+    wantsReadLease = true;
+    Greeted known = known();
+    known
+        .tenure()
+        .listener()
+        .readLeaseWanted(known.epoch(), known.member(), request, this::sendReadLease);
+  }
+
+  /// Threads: any.
+  private void sendReadLease(ReadGrant grant) {
+    try {
+      link.loop()
+          .execute(() -> {
+            if (state == State.FOLLOWING) {
+              link.send(new LinkMessage.ReadLease(known().epoch(), known().session(), grant));
+            }
+          });
+    } catch (RejectedExecutionException _) {
+      // The node is stopping.
+    }
+  }
+
   /// The member waits for the catch-up threads before it frees its keyspace.
   private void sendHotKeys(long cursor) throws MalformedMessageException {
     if (isListingHotKeys) {
@@ -552,6 +588,8 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
     if (link.isWritable()) {
       beat();
     }
+    markDelayMs = wantsReadLease ? 0 : MARK_DELAY_MS;
+    wantsReadLease = false;
     sampleBacklog();
     link.atNextBeat(this::tick);
   }

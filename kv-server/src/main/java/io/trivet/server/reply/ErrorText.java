@@ -154,6 +154,7 @@ public enum ErrorText {
   CHANGE_NOT_NOW("TRYAGAIN %s"),
   CHANGE_IN_DOUBT(
       "INDOUBT %s: the request may have been applied, or not. Send it again with the same AFTER"),
+  BAD_ROUND_TRIP_ADDRESSES("ERR give at most %d addresses, each as HOST:PORT"),
   JOIN_REFUSED("ERR cannot join the cluster: %s"),
   RESTORE_REFUSED("ERR restore refused: %s"),
   CONVERSION_REFUSED("ERR conversion refused: %s"),

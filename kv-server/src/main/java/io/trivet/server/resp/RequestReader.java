@@ -28,6 +28,11 @@ public final class RequestReader {
     return decoder.request().copy();
   }
 
+  /// The number of bytes that it may read.
+  public int length() {
+    return length;
+  }
+
   /// The length of the requests that [#next] has returned.
   public int readBytes() {
     return readBytes;

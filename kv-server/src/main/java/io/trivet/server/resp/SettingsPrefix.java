@@ -34,8 +34,12 @@ public final class SettingsPrefix {
   /// Its second round, whose array has no result. Persistent: never change, never reuse.
   public static final int ONLY_VERSIONS = 1 << 23;
 
-  /// The flags of both rounds.
-  public static final int READ_ROUNDS = WITH_VERSIONS | ONLY_VERSIONS;
+  /// A standby is to answer under its read lease, or else with nil (ADR 0183). Outside those
+  /// rounds, the reply is an array of only the result. Persistent: never change, never reuse.
+  public static final int AT_STANDBY = 1 << 24;
+
+  /// The flags of the reads that may be declined.
+  public static final int READ_ROUNDS = WITH_VERSIONS | ONLY_VERSIONS | AT_STANDBY;
 
   private SettingsPrefix() {}
 

@@ -1,5 +1,6 @@
 package io.trivet.server.route;
 
+import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -66,7 +67,7 @@ final class NodePortRouter {
     if (shard == null) {
       return routeAny(spec, request);
     }
-    Route route = order.admit(Placement.atPrimary(shard, facts, origin), spec, facts);
+    Route route = admit(Placement.atPrimary(shard, facts, origin), spec, facts);
     if (spec.mayWrite() && (route instanceof Route.Local || route instanceof Route.Forward)) {
       written.add(shard.number());
     }
@@ -91,7 +92,7 @@ final class NodePortRouter {
     if (placed == null) {
       placed = new Route.Wait.Primary(facts, session.server().clock().monotonicNs());
     }
-    Route route = order.admit(placed, spec, facts);
+    Route route = admit(placed, spec, facts);
     if (route instanceof Route.Local local
         && keySlot.needsSeveralSlots(spec, request, transaction, slot, facts.rules())
         && !spec.routing().request().isLocal()) {
@@ -99,6 +100,23 @@ final class NodePortRouter {
     }
     written.add(route, spec, request, transaction, facts);
     return route;
+  }
+
+  /// Also diverts a read to a nearer copy.
+  private Route admit(Route placed, CommandSpec spec, ClusterFacts facts) {
+    if (placed instanceof Route.Forward forward
+        && NearbyReads.applyTo(session, spec)
+        && origin.watchedShard() == ClusterAccess.NO_SHARD) {
+      NodeId standby = NearbyReads.standby(forward.shard(), facts, cluster.self());
+      if (standby == null) {
+        return order.admit(placed, spec, facts);
+      }
+      LocalMember member =
+          standby.equals(cluster.self()) ? origin.member(forward.shard().number()) : null;
+      return order.admitNearby(
+          new Route.Nearby(standby, member == null ? null : Route.Local.of(member), forward), spec);
+    }
+    return order.admit(placed, spec, facts);
   }
 
   /// A key that a rule has moved has unrelated versions. After a split, a session on another node

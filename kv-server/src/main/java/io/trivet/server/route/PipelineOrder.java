@@ -10,6 +10,8 @@ import io.trivet.server.config.ForwardOrdering;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Decides when a request on the node port must wait for its client's earlier ones (I29, ADR 0091).
 ///
@@ -20,12 +22,21 @@ import io.trivet.server.view.ClusterFacts;
 ///
 /// Threads: the session's event loop. One for each client.
 final class PipelineOrder {
+  /// For so long at most, reads follow earlier requests to the primary instead of using a standby.
+  private static final long FOLLOW_NS = TimeUnit.SECONDS.toNanos(1);
+
   private final Session session;
   private final InFlight inFlight;
   private final Config config;
 
   /// Whether a script may be among the forwarded requests. It may turn out to use any shard.
   private boolean hasScript;
+
+  /// The same for the local requests that await their commit, under `read-from nearest`.
+  private boolean hasLocalScript;
+
+  /// Since when reads have followed earlier requests; null if none has since nothing was in flight.
+  private @Nullable Long followsSinceNs;
 
   PipelineOrder(Session session, InFlight inFlight, Config config) {
     this.session = session;
@@ -37,14 +48,39 @@ final class PipelineOrder {
   Route admit(Route route, CommandSpec spec, ClusterFacts facts) {
     if (inFlight.isIdle()) {
       hasScript = false;
+      if (followsSinceNs != null) {
+        followsSinceNs = null;
+      }
     } else if (overtakes(route, spec, facts)) {
       return Route.Wait.EARLIER;
     }
-    if (leavesBacklog(route) || publishesBeforeCommit(route, spec)) {
+    if (leavesBacklog(route)
+        || publishesBeforeCommit(route, spec)
+        || overtakesCommit(route, spec, facts)) {
       return Route.Wait.COMMIT;
     }
     hasScript |= route instanceof Route.Forward && runsScript(spec, facts);
     return route;
+  }
+
+  /// The same for a read that a standby could answer. If it would overtake earlier requests, it
+  /// follows them, which is as fast as waiting. A connection that is never idle waits now and then,
+  /// or it would never return to the standby.
+  Route admitNearby(Route.Nearby route, CommandSpec spec) {
+    Route.Forward forward = route.otherwise();
+    Route admitted = admit(new Route.Local(forward.shard().number()), spec, forward.facts());
+    if (admitted instanceof Route.Local) {
+
+      return route;
+    }
+    if (admitted instanceof Route.Wait.Commit) {
+      return admitted;
+    }
+    long nowNs = session.server().clock().monotonicNs();
+    if (followsSinceNs == null) {
+      followsSinceNs = nowNs;
+    }
+    return nowNs - followsSinceNs < FOLLOW_NS ? admit(forward, spec, forward.facts()) : admitted;
   }
 
   /// The same for a request that is only queued, or that ends its transaction without executing it.
@@ -140,6 +176,25 @@ final class PipelineOrder {
     if (!mayPublish) {
       return false;
     }
+    return leavesUncommitted(route);
+  }
+
+  /// For readers of standbys, a local request takes effect only at its commit.
+  private boolean overtakesCommit(Route route, CommandSpec spec, ClusterFacts facts) {
+    if (!NearbyReads.areEnabled(session) || spec.routing().request() == RequestPolicy.LOCAL) {
+      return false;
+    }
+    boolean isScript = runsScript(spec, facts);
+    hasLocalScript = isScript || (hasLocalScript && session.outbox().holdsData());
+    boolean isOrdered =
+        hasLocalScript
+            || isStrict()
+            || route instanceof Route.Coordinate
+            || route instanceof Route.Scatter;
+    return isOrdered && leavesUncommitted(route);
+  }
+
+  private boolean leavesUncommitted(Route route) {
     boolean stays = route instanceof Route.Local local && local.shard() == session.member().shard();
     return stays ? session.outbox().holdsDataElsewhere() : session.outbox().holdsData();
   }

@@ -1,5 +1,6 @@
 package io.trivet.server.route;
 
+import io.trivet.raft.NodeId;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -44,6 +45,11 @@ public sealed interface Route {
       TRANSACTION
     }
   }
+
+  /// A standby in this node's zone answers a read if its lease permits that (ADR 0183).
+  ///
+  /// @param local the route to that standby if it is on this node; else null
+  record Nearby(NodeId standby, @Nullable Local local, Forward otherwise) implements Route {}
 
   /// Several primaries execute parts of the request, and their replies are merged.
   ///

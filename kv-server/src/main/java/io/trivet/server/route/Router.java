@@ -154,6 +154,9 @@ public final class Router {
     if (session.identity().isCrossShard()) {
       return rules.routeAtHome(session.member(), spec, request);
     }
+    if (session.identity().isForStandby() && !session.inTransaction()) {
+      return Route.Local.of(session.member()); // which checks its lease and its slots itself
+    }
     Route route = rules.route(session.member(), spec, request);
     boolean isRefused = !(route instanceof Route.Local);
     if ((isRefused || spec.handler() == FlowHandler.EXEC) && isStandbyOfAll()) {

@@ -97,7 +97,12 @@ public final class SessionUser {
     return isCrossShard;
   }
 
-  /// The present request's flag among [SettingsPrefix#READ_ROUNDS], or 0.
+  /// Whether the present request has [SettingsPrefix#AT_STANDBY].
+  public boolean isForStandby() {
+    return (readRound & SettingsPrefix.AT_STANDBY) != 0;
+  }
+
+  /// The present request's flags among [SettingsPrefix#READ_ROUNDS], or 0.
   public int readRound() {
     return readRound;
   }

@@ -35,6 +35,11 @@ public interface GroupAccess {
     return null;
   }
 
+  /// Null for a member without a copy, and for a single node.
+  default @Nullable LeasedReads leasedReads() {
+    return null;
+  }
+
   /// How long ago the member lost its role; [Long#MAX_VALUE] while it has one, and before its
   /// first.
   default long unsettledMs() {

@@ -33,6 +33,7 @@ final class SimClient {
   private final Map<Bytes, Integer> movedKeys = new HashMap<>();
   private final Map<SimRequest, Integer> portsInFlight = new LinkedHashMap<>();
   private int port;
+  private int readPercent = 30;
 
   /// In place of the groups' keys; their shards change, so only the history checks them.
   private List<Bytes> movingKeys = List.of();
@@ -53,6 +54,11 @@ final class SimClient {
     SimClient client = new SimClient(cluster.groups.getFirst(), cluster, true);
     client.movingKeys = keys;
     return client;
+  }
+
+  SimClient onlyReading() {
+    readPercent = 100;
+    return this;
   }
 
   /// Whether a node port owes it a reply.
@@ -133,7 +139,7 @@ final class SimClient {
   }
 
   private ListAccess anyAccess(Bytes key) {
-    return world.chance(30) ? SimRequest.read(key) : machines.history.newAppend(key);
+    return world.chance(readPercent) ? SimRequest.read(key) : machines.history.newAppend(key);
   }
 
   private Bytes anyKey() {

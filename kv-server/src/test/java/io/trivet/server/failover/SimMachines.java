@@ -21,6 +21,9 @@ final class SimMachines {
   /// Whether the clients send nothing new.
   boolean areClientsHeld;
 
+  /// Whether the nodes start with `read-from nearest`.
+  boolean readsNearest;
+
   private final List<SimMachine> all;
   private boolean areFaultsOver;
   private @Nullable AssertionError broken;

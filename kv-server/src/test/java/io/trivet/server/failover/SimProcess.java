@@ -122,6 +122,7 @@ final class SimProcess implements StopControl {
               "--databases=" + SimulatedGroup.DATABASES,
               "--appendfsync=" + (machine.world.chance(50) ? "everysec" : "no"),
               "--forward-ordering=" + (machine.world.chance(25) ? "strict" : "shard"),
+              "--read-from=" + (machines.readsNearest ? "nearest" : "primary"),
               "--disk-reserve-size=0",
               "--scrub-rate=0"));
     } catch (ConfigException e) {

@@ -97,6 +97,20 @@ final class SimulatedCluster {
     return cluster;
   }
 
+  /// Four machines in three zones with two shards.
+  static SimulatedCluster inZones(long seed, SimPlant plant) {
+    List<MapNode> nodes = new ArrayList<>();
+    for (MapNode node : Maps.of(4, 2).nodes()) {
+      String zone = "abcb".substring(nodes.size(), nodes.size() + 1);
+      nodes.add(new MapNode(node.id(), zone, node.client(), node.peer()));
+    }
+    var cluster =
+        new SimulatedCluster(seed, plant, _ -> Maps.upgraded(Maps.of(Maps.CLUSTER, 1, nodes, 2)));
+    cluster.groups.forEach(group -> group.transferImages(0));
+
+    return cluster;
+  }
+
   /// Three machines with one shard, at the newest peer version.
   static SimulatedCluster ofOneShard(long seed, SimPlant plant) {
     var cluster = new SimulatedCluster(seed, plant, _ -> Maps.upgraded(Maps.of(3, 1)));

@@ -6,6 +6,7 @@ import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.Incarnation;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.agent.ReadGrant;
 import io.trivet.raft.group.Lineage;
 import io.trivet.raft.group.Lineage.EpochStart;
 import io.trivet.server.receipt.ReceiptLog;
@@ -69,7 +70,10 @@ final class LinkMessages {
         new LinkMessage.Receipts(3, 9, new ReceiptLog.Batch(true, Bytes.utf8("chunks"))),
         new LinkMessage.HotKeysWanted(3, 9, 5L << 32),
         new LinkMessage.HotKeyPage(
-            3, 9, new HotKeys(HotKeys.END, List.of(new HotKeys.Name(2, Bytes.utf8("key"))))));
+            3, 9, new HotKeys(HotKeys.END, List.of(new HotKeys.Name(2, Bytes.utf8("key"))))),
+        new LinkMessage.ReadLeaseWanted(3, 9, 7),
+        new LinkMessage.ReadLease(3, 9, new ReadGrant(7, 200_000_000, 4_096)),
+        new LinkMessage.ReadLeaseReturned(3, 9, 7));
   }
 
   private static ByteBuf payload(int count) {

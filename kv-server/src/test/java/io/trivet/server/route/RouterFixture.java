@@ -104,6 +104,7 @@ final class RouterFixture {
 
   static String describe(Route route) {
     return switch (route) {
+      case Route.Nearby nearby -> "standby " + nearby.standby();
       case Route.Local(int shard) -> "local " + shard;
       case Route.Forward forward -> "forward " + forward.kind() + " " + forward.shard().number();
       case Route.Scatter scatter ->

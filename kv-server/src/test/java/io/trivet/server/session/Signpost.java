@@ -152,6 +152,7 @@ public final class Signpost {
   /// Why the member of a shard's port does not serve a command; null if it does.
   public @Nullable String refusal(CommandSpec spec, Request request) {
     return switch (route(spec, request)) {
+      case Route.Nearby _ -> throw new AssertionError("only a node port reads nearby");
       case Route.Local _ -> null;
       case Route.Redirect(CommandError error) -> error.text();
       case Route.Refuse.Rejected(CommandError error) -> error.text();

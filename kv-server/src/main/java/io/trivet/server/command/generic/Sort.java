@@ -9,6 +9,7 @@ import static io.trivet.server.command.Arguments.repeated;
 import static io.trivet.server.command.Arguments.token;
 import static io.trivet.server.command.CommandFlag.DENY_OOM;
 import static io.trivet.server.command.CommandFlag.READONLY;
+import static io.trivet.server.command.CommandFlag.READS_BY_PATTERN;
 import static io.trivet.server.command.CommandFlag.WRITE;
 import static io.trivet.server.command.CommandGroup.GENERIC;
 import static io.trivet.server.command.KeyFlag.ACCESS;
@@ -85,7 +86,7 @@ public final class Sort {
           .group(GENERIC)
           .summary("Sorts the elements of a list, a set or a sorted set.")
           .complexity("O(N+N*log(N)), N being the number of elements; O(N) without sorting")
-          .flags(READONLY)
+          .flags(READONLY, READS_BY_PATTERN)
           .outsideGroupCategory()
           .categories(
               AclCategory.SET, AclCategory.SORTED_SET, AclCategory.LIST, AclCategory.DANGEROUS)

@@ -182,6 +182,7 @@ final class Cluster {
               ClusterRestores.commitSpec(),
               ClusterRestores.statusSpec(),
               ClusterRestores.writeSpec(),
+              ClusterRoundTrip.spec(),
               changing("SAVECONFIG", "3.0.0"),
               subcommand("SELF", "7.2.0")
                   .summary("Tells how a map describes this node.")

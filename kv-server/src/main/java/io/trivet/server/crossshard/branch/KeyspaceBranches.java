@@ -2,6 +2,8 @@ package io.trivet.server.crossshard.branch;
 
 import io.trivet.raft.SlotRange;
 import io.trivet.server.command.ChunkLimits;
+import io.trivet.server.config.ClusterOptions;
+import io.trivet.server.config.ReadFrom;
 import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.LocalBranch;
 import io.trivet.server.crossshard.protocol.Outcome;
@@ -107,6 +109,16 @@ public final class KeyspaceBranches implements ShardBranches {
   @Override
   public boolean hasPeerVersion4() {
     return ChunkLimits.of(server) != null;
+  }
+
+  @Override
+  public long endOfLog() {
+    return services.endOfLog();
+  }
+
+  @Override
+  public boolean hasLeasedReads() {
+    return server.config().get(ClusterOptions.READ_FROM) == ReadFrom.NEAREST && hasPeerVersion4();
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.trivet.server.crossshard.protocol.TransactionRecord.Decision;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -50,6 +51,7 @@ final class HomeAttempt implements Execution {
   private int rounds;
   private boolean isLastRound;
   private boolean isChunkRound;
+  private boolean preparesReaders;
   private long chunksNs;
   private ArrayDeque<Map<Integer, Execute>> waves = new ArrayDeque<>();
   private Map<Integer, Bytes> results = new TreeMap<>();
@@ -199,6 +201,11 @@ final class HomeAttempt implements Execution {
       request.learn(step.claims(), rounds == 1);
       stepBytes += step.commands().length();
     }
+    if (!preparesReaders && context.environment.branches().hasLeasedReads()) {
+      preparesReaders =
+          mayWrite(request.claims())
+              || steps.values().stream().anyMatch(step -> mayWrite(step.claims()));
+    }
     state = State.RUNNING;
     if (!charge()) {
       return;
@@ -214,8 +221,24 @@ final class HomeAttempt implements Execution {
     if (wave == null) {
       afterWaves.run();
     } else {
-      wave.forEach(votes::ask);
+      wave.forEach(this::ask);
     }
+  }
+
+  /// If a reader released its keys early, a client could write them, and then miss at a standby
+  /// what this attempt has read or written (T16).
+  private void ask(int shard, Execute step) {
+    if (preparesReaders) {
+      votes.ask(shard, step.insteadOfVote(Ending.PREPARE));
+    } else if (state == State.RUNNING && context.environment.branches().hasLeasedReads()) {
+      votes.ask(shard, step.insteadOfVote(Ending.HOLD));
+    } else {
+      votes.ask(shard, step);
+    }
+  }
+
+  private static boolean mayWrite(Collection<Claim> claims) {
+    return claims.stream().anyMatch(Claim::isExclusive);
   }
 
   /// Takes a shard's answer to its request; see [Votes#replied].
@@ -262,7 +285,7 @@ final class HomeAttempt implements Execution {
     afterWaves = () -> decide(keepsWrites);
     Ending ending = keepsWrites ? Ending.PREPARE_OR_CONFIRM : Ending.CONFIRM;
     for (int shard : votes.missing()) {
-      votes.ask(
+      ask(
           shard,
           new Execute(
               id,

@@ -46,6 +46,8 @@ final class Participation {
     HOLDING,
     RESERVING,
     EXECUTING,
+    /// Before a reply that ends the step, with `read-from nearest` (T16).
+    AWAITING_COMMIT,
     CONFIRMING,
     APPENDING,
     SYNCING,
@@ -79,6 +81,7 @@ final class Participation {
   private long preparedAtMs;
   private int overdueShard = LocalBranch.NOT_OVERDUE;
   private boolean isAbortPending;
+  private boolean hasAwaitedCommit;
 
   /// Whether its finish needs several frames.
   private boolean hasBatches;
@@ -125,7 +128,7 @@ final class Participation {
   /// Whether a prepare record exists or is about to.
   boolean hasRecord() {
     return switch (state) {
-      case HOLDING, RESERVING, EXECUTING, CONFIRMING, DECIDING, ENDED -> false;
+      case HOLDING, RESERVING, EXECUTING, AWAITING_COMMIT, CONFIRMING, DECIDING, ENDED -> false;
       case APPENDING, SYNCING, PREPARED, FINISHING -> true;
     };
   }
@@ -166,7 +169,7 @@ final class Participation {
           request.watches(),
           request.mayWait(),
           () -> ifStill(State.RESERVING, () -> granted(request)),
-          refusal -> ifStill(State.RESERVING, () -> refuse(refusal)));
+          refusal -> ifStill(State.RESERVING, () -> notGranted(refusal)));
       mayReportDelay = request.mayWait();
       reportDelay();
     }
@@ -184,7 +187,9 @@ final class Participation {
   /// Whether it is one of the [LongHolders].
   boolean holdsLong() {
     boolean isWorking = isBeforeVote() || (state == State.FINISHING && hasBatches && !isOverdue());
-    return grantedNs != null && isWorking && context.isDue(grantedNs + LongHolders.LONG_NS);
+    return grantedNs != null
+        && isWorking
+        && context.isDue(grantedNs + LongHolders.LONG_NS + context.allowanceNs());
   }
 
   /// All that it has asked for; read-only.
@@ -213,13 +218,48 @@ final class Participation {
     if (Math.max(draftBytes + claimBytes, result.length()) > context.limits().bytes()) {
       refuse(new Outcome.TooLarge());
     } else if (ending == Ending.HOLD || (ending == Ending.PREPARE_OR_HOLD && draftBytes == 0)) {
-      enter(State.HOLDING);
-      connection.reply(new Executed(id, context.shard(), result));
-    } else if (ending == Ending.CONFIRM || draftBytes == 0) {
+      holdOnceVisible(result);
+    } else if (ending == Ending.CONFIRM || (ending != Ending.PREPARE && draftBytes == 0)) {
       confirm(result);
     } else {
       prepare(result);
     }
+  }
+
+  /// A standby may lack what the step has read until that is committed (T16).
+  private void holdOnceVisible(Bytes result) {
+    if (context.environment.branches().hasLeasedReads()) {
+      enter(State.AWAITING_COMMIT);
+      var _ = countWaiting(result);
+      whenReadsCommit(() -> hold(result));
+    } else {
+      hold(result);
+    }
+  }
+
+  /// A read-only script may follow its client's uncommitted write at home, and appends no frame
+  /// behind it.
+  private void whenReadsCommit(Runnable next) {
+    boolean awaitsAll =
+        isAtHome() && !hasAwaitedCommit && claims().stream().noneMatch(Claim::isExclusive);
+    hasAwaitedCommit = true;
+    long sequence = awaitsAll ? context.environment.branches().endOfLog() : branch.readSequence();
+    context.whenConfirmed(sequence, () -> ifStill(State.AWAITING_COMMIT, next));
+  }
+
+  /// A failed watch tells its client of a write, which a standby must then show too.
+  private void notGranted(Refusal refusal) {
+    if (refusal instanceof Outcome.WatchFailed && context.environment.branches().hasLeasedReads()) {
+      enter(State.AWAITING_COMMIT);
+      whenReadsCommit(() -> refuse(refusal));
+    } else {
+      refuse(refusal);
+    }
+  }
+
+  private void hold(Bytes result) {
+    enter(State.HOLDING);
+    connection.reply(new Executed(id, context.shard(), result));
   }
 
   /// Releasing first is safe: the later confirmation shows that no other primary had served by now.
@@ -358,7 +398,7 @@ final class Participation {
   /// answers the same again.
   void abort() {
     switch (state) {
-      case HOLDING, RESERVING, EXECUTING, CONFIRMING -> end();
+      case HOLDING, RESERVING, EXECUTING, AWAITING_COMMIT, CONFIRMING -> end();
       case APPENDING -> isAbortPending = true;
       case SYNCING, PREPARED -> {
         enter(State.FINISHING);
@@ -434,7 +474,10 @@ final class Participation {
   }
 
   private boolean isBeforeVote() {
-    return state == State.HOLDING || state == State.RESERVING || state == State.EXECUTING;
+    return state == State.HOLDING
+        || state == State.RESERVING
+        || state == State.EXECUTING
+        || state == State.AWAITING_COMMIT;
   }
 
   /// A wait for reservations has no limit of its own, because every holder has one.
@@ -446,7 +489,7 @@ final class Participation {
           elapsedNs >= MILLISECONDS.toNanos(context.limits().executionMs())
               ? new Outcome.TimedOut()
               : null;
-      case CONFIRMING, APPENDING, SYNCING ->
+      case AWAITING_COMMIT, CONFIRMING, APPENDING, SYNCING ->
           elapsedNs >= timeoutNs && !isAbortPending ? new Outcome.ShardDown(context.shard()) : null;
     };
   }

@@ -214,7 +214,11 @@ final class RunningRequest {
   /// it retries later instead, unless that attempt is younger: this is wait-die, which starves no
   /// request (ADR 0126).
   void delayed(long holderAgeMs) {
-    if (!context.isDue(startedNs + MILLISECONDS.toNanos(holderAgeMs) + LongHolders.LONG_NS)) {
+    if (!context.isDue(
+        startedNs
+            + MILLISECONDS.toNanos(holderAgeMs)
+            + LongHolders.LONG_NS
+            + context.allowanceNs())) {
       abandonAttempt();
       request.awaitsRetry();
       pause(this::startAttempt);

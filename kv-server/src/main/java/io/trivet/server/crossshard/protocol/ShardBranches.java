@@ -23,6 +23,16 @@ public interface ShardBranches {
   /// Whether every node of the cluster has peer version 4.
   boolean hasPeerVersion4();
 
+  /// Whether standbys may answer reads, which see no reservation before it is prepared.
+  default boolean hasLeasedReads() {
+    return false;
+  }
+
+  /// The sequence of the last appended frame; needed only with [#hasLeasedReads].
+  default long endOfLog() {
+    return 0;
+  }
+
   /// Calls back after each change of a key from now on, in a later task. One call may stand for
   /// several changes, or for none.
   ///

@@ -67,8 +67,13 @@ final class ShardContext {
 
   /// Whether to give up on a peer that should have been heard by this time.
   boolean isSilent(long deadlineNs) {
-    return isDue(deadlineNs)
+    return isDue(deadlineNs + allowanceNs())
         && (!environment.transport().expectsPauses() || isDue(deadlineNs + PAUSE_NS));
+  }
+
+  /// See [Transport#allowanceMs].
+  long allowanceNs() {
+    return MILLISECONDS.toNanos(environment.transport().allowanceMs());
   }
 
   TransactionLimits limits() {

@@ -241,4 +241,9 @@ public final class ShardTransactions {
     signals.tick();
     context.environment.monitor().report(this, stats());
   }
+
+  /// See [Transport#allowanceMs].
+  public int allowanceMs() {
+    return context.environment.transport().allowanceMs();
+  }
 }

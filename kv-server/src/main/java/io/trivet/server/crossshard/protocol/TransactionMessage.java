@@ -32,7 +32,9 @@ public sealed interface TransactionMessage {
     /// All other shards have granted: a writer prepares, and a reader confirms (T5).
     PREPARE_OR_CONFIRM,
     /// All other shards have granted, and the attempt rolls back: it confirms, and drops its draft.
-    CONFIRM
+    CONFIRM,
+    /// It prepares even if it has only read (ADR 0183). Needs peer version 4.
+    PREPARE
   }
 
   /// Home asks a participant to reserve, check watches, execute and vote; each part is optional.
@@ -50,7 +52,14 @@ public sealed interface TransactionMessage {
       List<Watch> watches,
       Step step,
       Ending ending)
-      implements TransactionMessage {}
+      implements TransactionMessage {
+    /// The same with another ending, if this one lets the participant vote.
+    Execute insteadOfVote(Ending other) {
+      return ending == Ending.PREPARE_OR_HOLD || ending == Ending.PREPARE_OR_CONFIRM
+          ? new Execute(attempt, isFirst, mayWait, slots, rulesId, watches, step, other)
+          : this;
+    }
+  }
 
   /// Home still runs the attempt.
   record Heartbeat(AttemptId attempt) implements TransactionMessage {}

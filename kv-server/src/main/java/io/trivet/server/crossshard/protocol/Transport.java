@@ -18,6 +18,11 @@ public interface Transport {
   /// See [Connection#isTransferring]; of the connection that [#send] uses.
   boolean isTransferring(int shard);
 
+  /// What the round trip between shards adds to a timeout.
+  default int allowanceMs() {
+    return 0;
+  }
+
   /// Whether large requests may keep a live shard, also this one, from answering for seconds.
   default boolean expectsPauses() {
     return false;

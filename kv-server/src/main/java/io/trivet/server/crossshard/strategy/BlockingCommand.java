@@ -2,6 +2,7 @@ package io.trivet.server.crossshard.strategy;
 
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.crossshard.protocol.Claim;
@@ -173,7 +174,8 @@ final class BlockingCommand implements BatchMember, RunningCommand {
         true,
         replies -> {
           reply = replies.getFirst();
-          if (reply instanceof Reply.Absent && memory != null) {
+          if (reply instanceof Reply.Absent
+              && (memory != null || call.spec().group() != CommandGroup.STREAM)) {
             execution.rollBack(); // only XREADGROUP's first attempt registers its consumer
           } else {
             execution.commit();

@@ -184,7 +184,7 @@ final class GroupCommit {
     }
     if (!transaction.hasSeveralMembers()) {
       stopWaitingFor(transaction);
-    } else if (ageMs >= MAX_BATCH_MS) {
+    } else if (ageMs >= MAX_BATCH_MS + transactions.allowanceMs()) {
       transactions.cancel(transaction);
       stopWaitingFor(transaction);
     } else {

@@ -146,7 +146,11 @@ final class SharedTransaction implements CrossShardRequest {
         return;
       }
     }
-    execution.commit();
+    if (executed.isEmpty()) {
+      execution.rollBack(); // a shard may have prepared although nothing was popped (T16)
+    } else {
+      execution.commit();
+    }
   }
 
   private void replied(@Nullable List<Reply> replies, Execution execution) {

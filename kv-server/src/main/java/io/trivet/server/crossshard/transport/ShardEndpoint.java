@@ -123,6 +123,11 @@ final class ShardEndpoint implements Transport {
   }
 
   @Override
+  public int allowanceMs() {
+    return peers.roundTrip().allowanceMs();
+  }
+
+  @Override
   public boolean expectsPauses() {
     return port.expectsPauses();
   }
