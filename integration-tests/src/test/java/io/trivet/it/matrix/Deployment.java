@@ -81,11 +81,17 @@ final class Deployment implements AutoCloseable {
     switch (server) {
       case EVICTING -> cluster.options("--maxmemory-policy=volatile-ttl");
       case NO_PERSISTENCE -> cluster.options("--persistence=none");
+      case NEAREST_READS -> cluster.options("--read-from=nearest");
       case TLS_AND_PASSWORD -> cluster.tls().password("sesame");
       case DURABLE, DISK_FULL, ONE_COPY, THREE_COPIES -> {}
     }
     if (isCluster) {
-      int copies = server == Server.ONE_COPY ? 1 : server == Server.THREE_COPIES ? 3 : 2;
+      int copies =
+          switch (server) {
+            case ONE_COPY -> 1;
+            case THREE_COPIES, NEAREST_READS -> 3;
+            default -> 2;
+          };
       cluster.create("--copies=" + copies);
       nodes.addAll(ProcessCluster.FIRST_NODES);
     } else {
@@ -290,6 +296,14 @@ final class Deployment implements AutoCloseable {
         .flatMap(node -> cluster.served(node, "INFO", "cluster").text().lines())
         .filter(line -> line.startsWith(field + ":"))
         .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(':') + 1)))
+        .sum();
+  }
+
+  double readsAnsweredByStandbys() {
+    return nodes.stream()
+        .flatMap(node -> cluster.served(node, "METRICS").text().lines())
+        .filter(line -> line.startsWith("trivet_standby_reads_answered_total"))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
         .sum();
   }
 

@@ -52,6 +52,11 @@ final class MatrixPairsTest {
   }
 
   @Test
+  void nearestReads() throws IOException {
+    run(Server.NEAREST_READS);
+  }
+
+  @Test
   void tlsAndPassword() throws IOException {
     run(Server.TLS_AND_PASSWORD);
   }

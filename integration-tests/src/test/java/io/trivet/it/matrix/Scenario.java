@@ -43,6 +43,7 @@ record Scenario(
     DISK_FULL,
     ONE_COPY,
     THREE_COPIES,
+    NEAREST_READS,
     TLS_AND_PASSWORD;
 
     /// Whether all data must fit in `maxmemory`.
@@ -103,7 +104,9 @@ record Scenario(
       return server != Server.ONE_COPY || event != Event.FAILOVER;
     }
     boolean survives = event == Event.RESTART && server != Server.NO_PERSISTENCE;
-    return server != Server.THREE_COPIES && (event == Event.NONE || survives);
+    return server != Server.THREE_COPIES
+        && server != Server.NEAREST_READS
+        && (event == Event.NONE || survives);
   }
 
   boolean isCluster() {

@@ -19,6 +19,7 @@ final class Clients implements AutoCloseable {
 
   private static final int PATIENCE_MS = 1000;
   private static final int SHORT_PATIENCE_MS = 250;
+  private static final int PATIENCE_ROUND_TRIPS = 12;
   private static final long ENDS_WITHIN_MS = 30_000;
   private static final long INSISTS_FOR_MS = 60_000;
 
@@ -122,6 +123,14 @@ final class Clients implements AutoCloseable {
     Random random = new Random(seed * 31 + lane);
     boolean knowsShards = target.shards().size() > 1 && lane >= FIRST_OF_SHARDS;
     return new LoggedClient(
-        ground, target, recorder, keys, pulse, lane, patienceMs, knowsShards, random);
+        ground,
+        target,
+        recorder,
+        keys,
+        pulse,
+        lane,
+        patienceMs + PATIENCE_ROUND_TRIPS * ground.roundTripMs(),
+        knowsShards,
+        random);
   }
 }

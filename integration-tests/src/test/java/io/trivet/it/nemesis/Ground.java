@@ -85,6 +85,11 @@ public sealed interface Ground extends AutoCloseable permits LoopbackGround, Nam
     void run() throws IOException;
   }
 
+  /// The usual round trip between members of different sites; 0 if there is only one site.
+  default int roundTripMs() {
+    return 0;
+  }
+
   /// Whether links can be cut here.
   boolean hasLinks();
 

@@ -1,10 +1,12 @@
 package io.trivet.it.nemesis;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// A network namespace for each member, a spare one and one for the clients, joined by a bridge in
 /// one more.
@@ -19,6 +21,7 @@ public final class NamespaceGround implements Ground {
   private static final String PREFIX = "tv";
   private static final Path FOLDER = Path.of("/run/netns");
   private static final String NETWORK = "10.77.0.";
+  private static final int SITES = 3;
   private static final int CLIENTS_HOST = 100;
   private static final int CLIENT_PORT = 7000;
   private static final int METRICS_PORT = 10000;
@@ -30,6 +33,8 @@ public final class NamespaceGround implements Ground {
       PREFIX + ProcessHandle.current().pid() + "x" + NUMBER.incrementAndGet();
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final Thread atEnd = new Thread(this::remove);
+  private @Nullable Process delay;
+  private int roundTripMs;
 
   /// Makes namespaces and links.
   ///
@@ -48,6 +53,65 @@ public final class NamespaceGround implements Ground {
               + e.getMessage(),
           e);
     }
+  }
+
+  /// The site of a member, from 1 to 3.
+  static int siteOf(int member) {
+    return (member - 1) % SITES + 1;
+  }
+
+  /// Delays all packets between members of different sites. The clients' place stays near all of
+  /// them. Also needs python3 and /dev/net/tun.
+  ///
+  /// @param jitterMs by which a round trip is shorter or longer at most
+  NamespaceGround separateSites(int usualMs, int jitterMs) throws IOException {
+    String hub = name + "h";
+    String script = Path.of("src/test/resources/delay-packets.py").toAbsolutePath().toString();
+    Process started =
+        new ProcessBuilder(
+                "nsenter",
+                "--net=" + file(hub),
+                "python3",
+                script,
+                "" + members,
+                "" + usualMs / 2,
+                "" + jitterMs / 2)
+            .redirectErrorStream(true)
+            .start();
+    delay = started;
+    String line = started.inputReader().readLine();
+    if (!"ready".equals(line)) {
+      throw new IOException(
+          "cannot create TUN devices: " + line + started.inputReader().lines().toList());
+    }
+    for (int member = 1; member <= members; member++) {
+      Command.run("ip", "-n", hub, "link", "set", "wan" + member, "netns", namespace(member));
+      Command.run("ip", "-n", namespace(member), "link", "set", "wan" + member, "up");
+    }
+    for (int from = 1; from <= members; from++) {
+      for (int to = 1; to <= members; to++) {
+        if (siteOf(from) != siteOf(to)) {
+          Command.run(
+              "ip",
+              "-n",
+              namespace(from),
+              "route",
+              "add",
+              host(to),
+              "dev",
+              "wan" + from,
+              "src",
+              host(from));
+        }
+      }
+    }
+    roundTripMs = usualMs;
+    return this;
+  }
+
+  @Override
+  public int roundTripMs() {
+    return roundTripMs;
   }
 
   @Override
@@ -112,6 +176,9 @@ public final class NamespaceGround implements Ground {
 
   @Override
   public void close() {
+    if (delay != null) {
+      delay.destroy();
+    }
     remove();
     Runtime.getRuntime().removeShutdownHook(atEnd);
   }

@@ -3,6 +3,9 @@ package io.trivet.it.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +62,11 @@ final class NemesisIT {
     check(NemesisIT::elastic, 2, 45);
   }
 
+  @Test
+  void sitesAreLostAndIsolatedWithoutAnAnomaly() throws Exception {
+    check(NemesisIT::sites, 2, 25);
+  }
+
   /// Runs the nemesis with successive seeds.
   ///
   /// @param runs unless `-Dtrivet.nemesis.runs` sets another number
@@ -93,6 +101,33 @@ final class NemesisIT {
 
   private static RunReport rules(NemesisRun run, long seed, GapTable gaps) throws Exception {
     return shortRun(run, seed, gaps, plan -> new RuleNemesis(plan, seed));
+  }
+
+  private static RunReport sites(NemesisRun run, long seed, GapTable gaps) throws Exception {
+    FaultPlan plan =
+        new FaultPlan(
+            seed,
+            EnumSet.of(
+                FaultKind.KILL,
+                FaultKind.POWER_LOSS,
+                FaultKind.PAUSE,
+                FaultKind.ISOLATE,
+                FaultKind.CUT_FROM_MEMBERS,
+                FaultKind.CUT_FROM_ONE,
+                FaultKind.RESET_CONNECTIONS));
+
+    List<String> settings = new ArrayList<>(TrivetNodes.chosen(seed));
+    if (seed % 3 != 0) {
+      settings.addAll(List.of("read-from nearest", "confirmed-reads no"));
+    }
+    if (seed % 2 == 0) {
+      settings.add("primary-zone site1");
+    }
+    return run.run(
+        new NamespaceGround(MEMBERS).separateSites(80, 10),
+        (ground, folder) -> TrivetCluster.overSites(ground, folder, plan.kinds(), settings),
+        Nemesis.following(plan),
+        gaps);
   }
 
   private static RunReport shortRun(

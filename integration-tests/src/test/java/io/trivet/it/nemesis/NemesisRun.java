@@ -128,7 +128,7 @@ final class NemesisRun {
     if (!clients.loadLibrary()) {
       throw new IllegalStateException("takes no library: " + scene.pulse().refusals());
     }
-    awaitLoad(scene.pulse());
+    awaitLoad(scene.pulse(), LEAST_IN_CALM / (isFar(scene) ? 10 : 1));
     Pulse.Count calm = scene.pulse().count();
     if (checksHealth) {
       monitor.start();
@@ -161,7 +161,7 @@ final class NemesisRun {
   }
 
   /// Waits for some seconds in which the clients do so much that faults will meet something.
-  private static void awaitLoad(Pulse pulse) throws InterruptedException {
+  private static void awaitLoad(Pulse pulse, long least) throws InterruptedException {
     long beginNs = System.nanoTime();
     Pulse.Count calm;
     do {
@@ -171,18 +171,24 @@ final class NemesisRun {
       if ((System.nanoTime() - beginNs) / 1_000_000 > CALM_WITHIN_MS) {
         throw new IllegalStateException("void: before the first fault " + calm);
       }
-    } while (calm.acknowledged() < LEAST_IN_CALM);
+    } while (calm.acknowledged() < least);
+  }
+
+  /// Each client then completes only a few requests per second.
+  private static boolean isFar(Scene scene) {
+    return scene.ground().roundTripMs() > 0;
   }
 
   /// Lets the nemesis do its faults, longer on a machine that is slow: a run in which hardly
   /// anything happened proves nothing.
   private void haunt(Scene scene, Nemesis nemesis, Pulse.Count calm) throws InterruptedException {
+    long least = LEAST_PER_SECOND * seconds / (isFar(scene) ? 2 : 1);
     long acknowledged = 0;
-    for (int time = 0; time < MOST_TIMES && acknowledged < LEAST_PER_SECOND * seconds; time++) {
+    for (int time = 0; time < MOST_TIMES && acknowledged < least; time++) {
       nemesis.haunt(scene, System.nanoTime() + seconds * 1_000_000_000);
       acknowledged = scene.pulse().count().since(calm).acknowledged();
     }
-    if (acknowledged < LEAST_PER_SECOND * seconds) {
+    if (acknowledged < least) {
       troubles.add("void: under faults only " + scene.pulse().count().since(calm));
     }
   }

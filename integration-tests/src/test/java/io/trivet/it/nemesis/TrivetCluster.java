@@ -24,6 +24,8 @@ final class TrivetCluster implements Target {
   private final TrivetNodes nodes;
   private final Set<Workload> workloads = EnumSet.complementOf(EnumSet.of(Workload.FLUSH));
 
+  private int copies = 2;
+
   /// @param kinds of faults that it must be possible to do
   /// @param seed chooses the settings
   TrivetCluster(Ground ground, Path folder, Set<FaultKind> kinds, long seed) {
@@ -32,17 +34,37 @@ final class TrivetCluster implements Target {
 
   /// @param chosen lines of the configuration, the same for all nodes
   TrivetCluster(Ground ground, Path folder, Set<FaultKind> kinds, List<String> chosen) {
-    this.ground = ground;
-    this.nodes =
-        new TrivetNodes("cluster", ground, folder, kinds, chosen, number -> part(ground, number));
+    this(ground, folder, kinds, chosen, false);
   }
 
-  private static TrivetNodes.Part part(Ground ground, int number) {
+  private TrivetCluster(
+      Ground ground, Path folder, Set<FaultKind> kinds, List<String> chosen, boolean hasZones) {
+    this.ground = ground;
+    this.nodes =
+        new TrivetNodes(
+            "cluster", ground, folder, kinds, chosen, number -> part(ground, number, hasZones));
+  }
+
+  /// With a copy of every shard in each of the zones `site1` to `site3`.
+  static TrivetCluster overSites(
+      Ground ground, Path folder, Set<FaultKind> kinds, List<String> chosen) {
+    TrivetCluster cluster = new TrivetCluster(ground, folder, kinds, chosen, true);
+    cluster.copies = 3;
+    return cluster;
+  }
+
+  @Override
+  public int copies(int shard) {
+    return copies;
+  }
+
+  private static TrivetNodes.Part part(Ground ground, int number, boolean hasZones) {
     return new TrivetNodes.Part(
         TrivetNodes.DATA_HEAP_MB,
         List.of(
             "cluster-enabled yes",
             "node-id n" + number,
+            "zone " + (hasZones ? "site" + NamespaceGround.siteOf(number) : "\"\""),
             "cluster-port " + ground.peer(number).getPort()));
   }
 
@@ -98,7 +120,7 @@ final class TrivetCluster implements Target {
   @Override
   public void start() throws InterruptedException {
     nodes.start();
-    create(ground.members(), List.of());
+    create(ground.members(), List.of("--copies=" + copies));
   }
 
   /// A node whose disk was lost needs its map again.
@@ -108,7 +130,7 @@ final class TrivetCluster implements Target {
         members().stream().anyMatch(member -> Files.notExists(TrivetNodes.data(member)));
     nodes.heal();
     if (isDiskLost) {
-      create(ground.members(), List.of());
+      create(ground.members(), List.of("--copies=" + copies));
     }
   }
 
