@@ -1,10 +1,14 @@
 package io.trivet.storage.cold;
 
 import io.trivet.storage.key.Slot;
+import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +45,30 @@ public record HotKeys(long next, List<Name> names) {
       cursor = scan.slot(cursor);
     }
     return new HotKeys(Math.min(cursor, END), scan.names);
+  }
+
+  /// Counts these keys as used, except those that are on disk or whose slot is locked.
+  public void touch(Keyspace keyspace, long nowMs) {
+    if (names.isEmpty()) {
+      return;
+    }
+    try (OwnedTxn txn = OwnedTxn.unlogged(keyspace)) {
+      for (Name name : names) {
+        txn.begin(name.database, nowMs);
+        txn.inspect();
+        txn.touchAccessClock(true);
+        try {
+          if (name.database < keyspace.databaseCount() && txn.tryLock(keyspace.slotOf(name.key))) {
+            txn.touch(name.key);
+          }
+        } catch (ColdMissException | SlotDroppedException | ReservedException _) {
+          // It is only a hint.
+        } finally {
+          txn.commit();
+          txn.unlock();
+        }
+      }
+    }
   }
 
   /// The first cursor from `from` on whose slot has keys that are only on disk; [#END] if there is

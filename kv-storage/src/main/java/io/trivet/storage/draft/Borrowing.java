@@ -90,6 +90,7 @@ public final class Borrowing {
     List<DraftPart> parts = DraftCodec.decode(changes);
     Claims own = new Claims();
     parts.forEach(part -> own.addAll(changedKeys(part, true)));
+    own.keys().keySet().forEach(key -> txn.keyspace().requireOwned(key.database(), key.key()));
     DraftEditor editor = new DraftEditor(txn);
     Supplier<Boolean> work =
         () -> {

@@ -72,6 +72,13 @@ public final class Draft implements AutoCloseable {
     return draft;
   }
 
+  /// The parts of an encoded draft.
+  ///
+  /// @throws io.trivet.storage.effect.CorruptEffectException if the bytes are not a draft
+  public static List<DraftPart> decodeParts(Bytes encoded) {
+    return DraftCodec.decode(encoded);
+  }
+
   /// The bytes for a prepare record. They name databases, so they fit any copy of the data.
   public Bytes encode() {
     return DraftCodec.encode(parts);

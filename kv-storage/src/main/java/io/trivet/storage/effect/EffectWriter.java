@@ -290,6 +290,7 @@ public final class EffectWriter {
 
   /// Begins an effect for which there is room.
   private void start(EffectType type, FrameKey key, long contentBytes) {
+    key.requireChangeable();
     ensureRoom((key.numberInFrame() == 0 ? key.keyLength() : 0) + contentBytes);
     name(type, key);
   }

@@ -18,4 +18,7 @@ public interface FrameKey {
 
   /// For the [EffectWriter] alone.
   void numberInFrame(int number);
+
+  /// Throws if the key must not change. Called before each of its effects is written.
+  default void requireChangeable() {}
 }

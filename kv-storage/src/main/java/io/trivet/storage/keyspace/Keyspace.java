@@ -56,6 +56,7 @@ public final class Keyspace {
   private final DroppedSlots droppedSlots = new DroppedSlots(this);
   private final RuleHistory ruleHistory = new RuleHistory();
   private volatile @Nullable RecordListener recordListener;
+  private volatile @Nullable LinkScopes linkScopes;
   private final AccessClock accessClock = new AccessClock();
   private final Reservations reservations;
   private final long hashSeed;
@@ -357,6 +358,38 @@ public final class Keyspace {
   /// Sets or removes that listener.
   public void recordListener(@Nullable RecordListener listener) {
     recordListener = listener;
+  }
+
+  /// Null without links. A primary sets it before it serves.
+  public @Nullable LinkScopes linkScopes() {
+    return linkScopes;
+  }
+
+  /// Sets or removes the [#linkScopes()].
+  public void linkScopes(@Nullable LinkScopes scopes) {
+    linkScopes = scopes;
+  }
+
+  /// Whether a link may make any key read-only.
+  public boolean hasGuards() {
+    LinkScopes scopes = linkScopes;
+    return scopes != null && !scopes.guards().isEmpty();
+  }
+
+  /// The link's guard that makes a key read-only now, or null.
+  public LinkScopes.@Nullable Guard guardOf(int database, Bytes key) {
+    LinkScopes scopes = linkScopes;
+    return scopes == null ? null : scopes.guardOf(database, key);
+  }
+
+  /// Checks that clients may change a key.
+  ///
+  /// @throws LinkConflictException if a link makes the key read-only
+  public void requireOwned(int database, Bytes key) {
+    LinkScopes.Guard guard = guardOf(database, key);
+    if (guard != null) {
+      throw guard.conflict();
+    }
   }
 
   /// The slot of a key under the [#rules].

@@ -32,7 +32,6 @@ import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.RocksHome;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreFigures;
-import io.trivet.storage.store.StoreFullException;
 import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.OwnedTxn;
@@ -90,6 +89,7 @@ public final class Storage implements AutoCloseable {
   private final StandbyRoom standbyRoom;
   private final StoreSpace storeSpace;
   private final Standby standby;
+  private final LinkRetention linkRetention = new LinkRetention();
   private volatile LongSupplier committedSequence = () -> 0;
   private volatile @Nullable Checkpointer checkpointer;
   private volatile @Nullable CheckpointThread checkpointThread;
@@ -292,6 +292,10 @@ public final class Storage implements AutoCloseable {
     return coldReader;
   }
 
+  public LinkRetention linkRetention() {
+    return linkRetention;
+  }
+
   public Evictor evictor() {
     return evictor;
   }
@@ -454,7 +458,7 @@ public final class Storage implements AutoCloseable {
     committedSequence = committed;
     BooleanSupplier isWriting = () -> standby.isPrimary() && mayWrite.getAsBoolean();
     var stable = new LogProgress(log(), committed, standby::checkpointableSequence, isWriting);
-    CheckpointListener events = checkpointListener();
+    CheckpointListener events = new CheckpointEvents(this, storeSpace, listener);
     Checkpointer made =
         new Checkpointer(
             keyspace(), store(), stable, recovery.manifest(), options.checkpoint(), clock, events);
@@ -764,26 +768,6 @@ public final class Storage implements AutoCloseable {
       thread.wake();
     }
     return current.isWorking();
-  }
-
-  private CheckpointListener checkpointListener() {
-    return new CheckpointListener() {
-      @Override
-      public void completed(CheckpointReport report) throws IOException {
-        log().pruneBefore(report.redoSequence());
-        listener.checkpointed(report);
-      }
-
-      @Override
-      public void lacksSpace(StoreFullException cause) {
-        storeSpace.lacked(cause);
-      }
-
-      @Override
-      public void failed(Throwable cause) {
-        listener.storageFailed(cause);
-      }
-    };
   }
 
   private Partitions partitions(String name) {

@@ -1,5 +1,6 @@
 package io.trivet.storage.snapshot;
 
+import io.trivet.storage.key.KeyScope;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ConsumerGroup;
 import io.trivet.storage.value.HashValue;
@@ -51,8 +52,21 @@ public final class ContentDigest {
 
   /// Adds all of a snapshot, and returns this digest.
   public ContentDigest add(Snapshot snapshot) throws IOException {
-    snapshot.forEach(nowMs, this::add);
-    snapshot.libraries().forEach((name, code) -> libraries.add(Map.entry(name, code)));
+    return add(snapshot, KeyScope.ALL);
+  }
+
+  /// The same for the part of it that a link covers.
+  public ContentDigest add(Snapshot snapshot, KeyScope scope) throws IOException {
+    snapshot.forEach(
+        nowMs,
+        key -> {
+          if (scope.contains(key.database(), key.key())) {
+            add(key);
+          }
+        });
+    if (scope.isAll()) {
+      snapshot.libraries().forEach((name, code) -> libraries.add(Map.entry(name, code)));
+    }
     return this;
   }
 

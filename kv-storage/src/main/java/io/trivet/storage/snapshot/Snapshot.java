@@ -119,7 +119,16 @@ public final class Snapshot implements AutoCloseable {
   /// The code of each function library by its name.
   public SortedMap<Bytes, Bytes> libraries() throws IOException {
     SortedMap<Bytes, Bytes> all = new TreeMap<>();
-    walk(-1, Libraries.SPACE, 0, _ -> true, key -> all.putAll(Libraries.decode(wholeString(key))));
+    walk(
+        -1,
+        Libraries.SPACE,
+        0,
+        _ -> true,
+        key -> {
+          if (key.key().equals(Libraries.KEY)) {
+            all.putAll(Libraries.decode(wholeString(key)));
+          }
+        });
     return all;
   }
 

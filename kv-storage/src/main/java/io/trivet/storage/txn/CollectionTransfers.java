@@ -3,6 +3,7 @@ package io.trivet.storage.txn;
 import io.trivet.storage.effect.CorruptEffectException;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.LinkScopes;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.PendingTransfers;
 import io.trivet.storage.keyspace.PendingTransfers.Transfer;
@@ -57,6 +58,7 @@ final class CollectionTransfers {
         || keyspace.hasOlderPeers()
         || (keyspace.isVolatile() && !(isMove && keyspace.allowsFormat4()))
         || txn.reserved.isInStep()
+        || entersLink(from, to)
         || keyspace.transfers().isFull(made.size())) {
       return false;
     }
@@ -71,6 +73,13 @@ final class CollectionTransfers {
     }
     logAndRun(transfer, from, to, from.expiresAtMs());
     return true;
+  }
+
+  /// The link's target would lack the source.
+  private boolean entersLink(Entry from, Entry to) {
+    LinkScopes links = txn.keyspace().linkScopes();
+    return links != null
+        && links.entersScope(ReservationCheck.keyOf(from), ReservationCheck.keyOf(to));
   }
 
   /// Moves one of the [StagedValues] to its target. A step of a draft records only the effect on

@@ -7,6 +7,7 @@ import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.keyspace.DroppedSlots;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.LinkScopes;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.table.Databases;
 import io.trivet.storage.table.Space;
@@ -34,6 +35,11 @@ public final class DatabaseChanges {
   /// answer waits for whatever has emptied it (I21).
   public void flush(int database) {
     txn.reserved.requireShard(LockMode.EXCLUSIVE);
+    LinkScopes links = restrictingLinks();
+    if (links != null) {
+      txn.keepUndo(); // FLUSHALL may be refused at a later database
+      links.requireFlushable(database);
+    }
     isFlushed = true;
     if (keyspace.size(database) > 0) {
       assign(database, keyspace.databases().fresh());
@@ -67,6 +73,10 @@ public final class DatabaseChanges {
   /// Exchanges the content of two numbered databases.
   public void swap(int one, int other) {
     txn.reserved.requireShard(LockMode.EXCLUSIVE);
+    LinkScopes links = restrictingLinks();
+    if (links != null) {
+      links.requireSwappable(one, other, txn.reserved.isInStep());
+    }
     isFlushed = true;
     Space first = keyspace.databases().space(one);
     assign(one, keyspace.databases().space(other));
@@ -107,6 +117,10 @@ public final class DatabaseChanges {
     } catch (IllegalArgumentException e) {
       throw new CorruptEffectException("effect with invalid placement rules: " + e.getMessage());
     }
+  }
+
+  private @Nullable LinkScopes restrictingLinks() {
+    return txn.isApplyingDraft || txn.isReadOnly() ? null : keyspace.linkScopes();
   }
 
   private void requireAllWritable() {

@@ -10,6 +10,7 @@ import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.table.Databases;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,6 +55,7 @@ public final class DraftEditor {
   private @Nullable Map<Integer, Space> spacesByLabel;
   private @Nullable Entry previous;
   private boolean wasEdited;
+  private boolean isMirrored;
   private Runnable afterRollback = () -> {};
   private List<DraftPart> borrowed = List.of();
   private Predicate<Bytes> ownsKey = _ -> true;
@@ -323,6 +325,12 @@ public final class DraftEditor {
     }
   }
 
+  /// Applies an effect of another site to a database, within [#applying].
+  void applyMirrored(int database, EffectRecord effect) {
+    isMirrored = true;
+    apply(entry(new Name(spaceOf(database), effect.key())), effect);
+  }
+
   private Map<Integer, Space> spacesOf(DraftPart part) {
     Map<Integer, Space> spaces = new HashMap<>();
     part.databases().forEach((label, database) -> spaces.put(label, spaceOf(database)));
@@ -387,6 +395,10 @@ public final class DraftEditor {
     }
     if (effect instanceof EffectRecord.ListRemoveAt removal) {
       new ListEditor(txn, entry).removeRecorded(Math.toIntExact(removal.index()));
+    } else if (isMirrored
+        && effect instanceof EffectRecord.OfStream(_, _, StreamChange.Append append)) {
+      new StreamEditor(txn, entry)
+          .append(append.entry(), append.entriesAdded()); // blocks differ here
     } else {
       editor.apply(entry, effect);
     }

@@ -51,6 +51,7 @@ public final class Entry implements FrameKey {
   private boolean isReadBeforeChange;
   private boolean isReadSinceChange;
   private @Nullable CollectionValue value;
+  private @Nullable Runnable linkCheck;
   private long heapBytesSeen;
   private long pageBytesSeen;
 
@@ -81,6 +82,7 @@ public final class Entry implements FrameKey {
     isReadBeforeChange = false;
     isReadSinceChange = false;
     value = null;
+    linkCheck = null;
     cell = table.find(address, length, keyHash);
     layoutSeen = table.layoutChanges();
     record = cell == SlotTable.ABSENT ? 0 : table.record(cell);
@@ -142,6 +144,22 @@ public final class Entry implements FrameKey {
   @Override
   public void numberInFrame(int number) {
     numberInFrame = number;
+  }
+
+  @Override
+  public void requireChangeable() {
+    if (linkCheck != null) {
+      linkCheck.run();
+    }
+  }
+
+  /// A link makes the key read-only; `check` runs before each change.
+  void guard(Runnable check) {
+    linkCheck = check;
+  }
+
+  boolean isGuarded() {
+    return linkCheck != null;
   }
 
   long hash() {

@@ -6,6 +6,8 @@ import io.trivet.storage.key.KeyHash;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.LinkConflictException;
+import io.trivet.storage.keyspace.LinkScopes;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
@@ -400,6 +402,9 @@ final class EntryLookup implements Keyspace.ReadCounts {
       read(coldKey(entry, withValue).withMaxRowBytes(maxRowBytes(space)), reads);
       entry.bind(table, key, keyLength, hash);
     }
+    if (keyspace.hasGuards()) {
+      guard(entry);
+    }
     if (entry.record() == 0) {
       txn.observe(entry.droppedVersion());
       return entry;
@@ -412,6 +417,29 @@ final class EntryLookup implements Keyspace.ReadCounts {
       }
     }
     return entry;
+  }
+
+  /// The refusal may follow a change of another key, so it needs an undo. A blocked client, which
+  /// cannot have one, is checked before it runs. So is every command under a lease, which may end
+  /// at any moment.
+  private void guard(Entry entry) {
+    int database = entry.table().space().database();
+    if (txn.isReplay()
+        || txn.isReadOnly()
+        || (database < 0 && !entry.isNamed(Libraries.KEY.array()))) {
+      return;
+    }
+    LinkScopes.Guard guard = keyspace.guardOf(database, entry.key());
+    if (guard != null && guard.reason() == LinkConflictException.Reason.MIRRORED) {
+      entry.guard(() -> {
+        if (!txn.isApplyingDraft) {
+          throw guard.conflict();
+        }
+      });
+      if (!txn.heap().servesOthers()) {
+        txn.keepUndo();
+      }
+    }
   }
 
   /// The placement rules may have changed since the transaction chose its shard or its locks.
@@ -467,7 +495,9 @@ final class EntryLookup implements Keyspace.ReadCounts {
 
   /// Expires what is due of a live key.
   void meet(Entry entry) {
-    if (!RecordDescriptor.isDue(entry.record(), txn.nowMs()) || txn.isApplyingDraft) {
+    if (!RecordDescriptor.isDue(entry.record(), txn.nowMs())
+        || txn.isApplyingDraft
+        || (txn.showsExpiredMirrors && (entry.isGuarded() || txn.isReadOnly()))) {
       entry.announced(true);
       return;
     }
@@ -476,7 +506,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
     if (expiresAtMs == KeyspaceTxn.NEVER || expiresAtMs > txn.nowMs()) {
       entry.announced(true);
       meetFields(entry);
-    } else if (txn.isReadOnly()) {
+    } else if (txn.isReadOnly() || entry.isGuarded()) {
       entry.hide();
     } else {
       reserved.requireChangeable(entry);
@@ -511,6 +541,12 @@ final class EntryLookup implements Keyspace.ReadCounts {
     }
     HashValue hash = (HashValue) entry.value(ValueType.HASH);
     int due = hash.dueCount(txn.nowMs());
+    if (entry.isGuarded()) {
+      if (hash.isPacked() || due == hash.size()) { // otherwise DueFields hides them
+        entry.hideDueFields(txn.nowMs());
+      }
+      return;
+    }
     int limit = DueFields.removalLimit(hash);
     boolean isBackground = mostDueFields != Integer.MAX_VALUE;
     boolean mayHide = keyspace.allowsFormat4() || hash.watermarkMs() != HashValue.NEVER;

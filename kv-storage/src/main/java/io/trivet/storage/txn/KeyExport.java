@@ -36,6 +36,9 @@ public final class KeyExport {
 
   /// Writes the effect, and changes nothing. That of an absent key is a deletion.
   static void write(KeyspaceTxn txn, Entry entry, boolean withContent) {
+    if (entry.isGuarded()) {
+      entry.guard(() -> {});
+    }
     ValueType type = entry.kind().type();
     EffectWriter effects = txn.effects();
     if (type == null) {

@@ -73,6 +73,7 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
   boolean touchesAccessClock = true;
   boolean isReadOnly;
   boolean hasMetExpired;
+  boolean showsExpiredMirrors;
   boolean isReplay;
 
   /// While true, nothing expires and nothing is refused for a lack of memory.
@@ -534,6 +535,9 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
   public void putString(
       int slot, long key, int keyLength, long value, int valueLength, long expiresAtMs) {
     Entry entry = lookup.entry(slot, key, keyLength);
+    if (keyspace.hasGuards() && !isReadOnly) {
+      keyspace.requireOwned(database, entry.key());
+    }
     changes().putString(entry, value, valueLength, expiresAtMs);
     if (events.areWanted()) {
       events.raise(KeyEvent.SET, entry);

@@ -69,6 +69,17 @@ public final class Libraries {
     return libraries;
   }
 
+  /// Whether [#decode] can read a string.
+  public static boolean isValid(Bytes string) {
+    ByteBuffer bytes = ByteBuffer.wrap(string.array());
+    long at = Long.BYTES;
+    int fields = 0;
+    for (; at + Integer.BYTES <= string.length(); fields++) {
+      at += Integer.BYTES + Integer.toUnsignedLong(bytes.getInt((int) at));
+    }
+    return at == string.length() && fields % 2 == 0;
+  }
+
   /// Adds a library, or replaces the one of that name.
   public void put(Bytes name, Bytes code) {
     SortedMap<Bytes, Bytes> libraries = all();
@@ -89,6 +100,8 @@ public final class Libraries {
   /// These are the libraries from now on.
   public void replaceAll(Map<Bytes, Bytes> libraries) {
     txn.reserved.changesLibraries();
+    txn.requireWritable();
+    txn.keyspace().requireOwned(Space.OF_LIBRARIES, KEY);
     if (libraries.isEmpty()) {
       var _ = txn.changes().remove(entry());
       return;

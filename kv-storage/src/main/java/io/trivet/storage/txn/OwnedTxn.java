@@ -6,6 +6,7 @@ import io.trivet.storage.event.KeyReader;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.LinkConflictException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.log.LogAppender;
 import io.trivet.storage.reservation.Reservation;
@@ -56,6 +57,7 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
     observedSequence = INITIAL_STATE;
     touchesAccessClock = true;
     isReadOnly = false;
+    showsExpiredMirrors = false;
     isReplay = false;
     lookup.raiseMisses(false);
     reads.begin();
@@ -89,6 +91,12 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
   /// Whether it has hidden an expired key or field, which the primary may have extended in time.
   public boolean hidesExpired() {
     return isReadOnly && hasMetExpired;
+  }
+
+  /// Until the next [#begin], mirrored keys and fields are visible after their expiry. A copy must
+  /// include them, because their owner's later effects assume them (M7).
+  public void showExpiredMirrors() {
+    showsExpiredMirrors = true;
   }
 
   /// Its commands will change no key, so only exclusive reservations are in its way. Unlike a
@@ -231,7 +239,7 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
     if (lacksRoom || mustWait) {
       lookup.discardCounts();
     }
-    if (lacksRoom || (mustWait && frame.ownBytes() > 0)) {
+    if (lacksRoom || cause instanceof LinkConflictException || (mustWait && frame.ownBytes() > 0)) {
       takeBack();
     } else if (mustWait) {
       events.forgetMisses();

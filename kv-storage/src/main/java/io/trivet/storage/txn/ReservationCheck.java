@@ -125,7 +125,7 @@ final class ReservationCheck {
     }
   }
 
-  private static DatabaseKey keyOf(Entry entry) {
+  static DatabaseKey keyOf(Entry entry) {
     return new DatabaseKey(entry.table().space().database(), entry.key());
   }
 

@@ -35,6 +35,9 @@ import java.util.function.Supplier;
 ///
 /// Threads: the transaction's, under the lock of that slot.
 public final class StagedValues {
+  /// The number of their space.
+  public static final int SPACE = Space.STAGING_ID;
+
   private static final int TAG_BYTES = 5;
   private static final int DATABASE_AT = TAG_BYTES + Long.BYTES;
   private static final int KEY_AT = DATABASE_AT + Integer.BYTES;
@@ -173,6 +176,7 @@ public final class StagedValues {
   /// @throws NoRoomException if memory or the disk has no room for the copy that this takes
   public void adopt(Bytes name, long expiresAtMs) {
     DatabaseKey target = targetOf(name);
+    txn.keyspace().requireOwned(target.database(), target.key());
     txn.changes()
         .transfers()
         .adopt(name, txn.lookup().entry(target.database(), target.key()), expiresAtMs);
@@ -197,7 +201,8 @@ public final class StagedValues {
     }
   }
 
-  private static DatabaseKey targetOf(Bytes name) {
+  /// The key that the value with this name is for.
+  public static DatabaseKey targetOf(Bytes name) {
     return new DatabaseKey(
         ByteBuffer.wrap(name.array()).getInt(DATABASE_AT), name.slice(KEY_AT, name.length()));
   }

@@ -42,9 +42,14 @@ public final class StreamEditor {
 
   /// Adds an entry whose id is behind the stream's last id.
   public void append(StreamEntry added) {
+    append(added, value.head().entriesAdded() + 1);
+  }
+
+  /// The same with the count that the stream's head gets.
+  void append(StreamEntry added, long entriesAdded) {
     view.require(BlockNeeds::end);
     boolean beginsBlock = value.entries().needsBlockFor(added, txn.keyspace().limits());
-    apply(new StreamChange.Append(added, beginsBlock, value.head().entriesAdded() + 1));
+    apply(new StreamChange.Append(added, beginsBlock, entriesAdded));
   }
 
   /// Makes a change, by which the stream exists.

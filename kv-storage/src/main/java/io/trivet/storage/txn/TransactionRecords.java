@@ -37,15 +37,17 @@ public final class TransactionRecords {
   public static final int SPACE = Space.RECORDS_ID;
 
   private final OwnedTxn txn;
+  private final Space space;
   private final Bytes tag;
   private final int slot;
 
   /// The prepare and decision records.
   public TransactionRecords(OwnedTxn txn) {
-    this(txn, TAG, SLOT);
+    this(txn, txn.keyspace().databases().records(), TAG, SLOT);
   }
 
-  private TransactionRecords(OwnedTxn txn, Bytes tag, int slot) {
+  TransactionRecords(OwnedTxn txn, Space space, Bytes tag, int slot) {
+    this.space = space;
     this.txn = txn;
     this.tag = tag;
     this.slot = slot;
@@ -53,7 +55,8 @@ public final class TransactionRecords {
 
   /// The progress records.
   public static TransactionRecords ofProgress(OwnedTxn txn) {
-    return new TransactionRecords(txn, PROGRESS_TAG, PROGRESS_SLOT);
+    return new TransactionRecords(
+        txn, txn.keyspace().databases().records(), PROGRESS_TAG, PROGRESS_SLOT);
   }
 
   /// Whether a draft is partly applied. Exact for the keys of the slots that the caller holds.
@@ -96,7 +99,7 @@ public final class TransactionRecords {
   /// The ids of all records. This may read the disk, so the transaction must hold no slot.
   public List<Bytes> ids() {
     List<Bytes> ids = new ArrayList<>();
-    KeyspaceScan.ofSpace(txn, txn.keyspace().databases().records())
+    KeyspaceScan.ofSpace(txn, space)
         .scanSlot(
             slot,
             Long.MAX_VALUE,
@@ -134,6 +137,6 @@ public final class TransactionRecords {
     if (!txn.holds(slot)) {
       throw new IllegalStateException("transaction records are used without their slot's lock");
     }
-    return txn.lookup().entryInSpace(SPACE, keyOf(tag, id));
+    return txn.lookup().entryInSpace(space.id(), keyOf(tag, id));
   }
 }

@@ -207,6 +207,9 @@ final class ColdEviction {
 
   private boolean evict(CacheWalk pass, Stored key, RandomGenerator random, long nowMs)
       throws StoreException {
+    if (isMirrored(victim(key))) {
+      return true;
+    }
     if (!allowance.permitsShrinking(key.bytes())) {
       boolean isHuge = key.bytes() > muchBytes();
       warn(isHuge);
@@ -216,7 +219,7 @@ final class ColdEviction {
       return false;
     }
     Victim earlier = victimBefore(key, random, nowMs);
-    if (earlier == null) {
+    if (earlier == null || isMirrored(earlier)) {
       pass.loadEntry(key, usedAtMs);
       shrink(victim(key), nowMs);
     } else if (allowance.permitsShrinking(earlier.bytes())) {
@@ -226,6 +229,11 @@ final class ColdEviction {
       return false;
     }
     return true;
+  }
+
+  /// Only a key's owner evicts it (M7).
+  private boolean isMirrored(Victim victim) {
+    return keyspace.guardOf(victim.database(), victim.key()) != null;
   }
 
   private long roomBytes(Stored key) {

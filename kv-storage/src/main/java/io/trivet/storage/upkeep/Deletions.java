@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// free already: else three keys would be deleted where one is enough, and a checkpoint is asked
 /// for instead. So does what flushed databases take.
 ///
-/// A key that the [EvictionAllowance] spares moves to disk instead. [ColdEviction] evicts the keys
-/// that are only there.
+/// A key that is mirrored, or that the [EvictionAllowance] spares, moves to disk instead.
+/// [ColdEviction] evicts the keys that are only there.
 ///
 /// Threads: the housekeeping's.
 public final class Deletions {
@@ -297,7 +297,7 @@ public final class Deletions {
           ? Outcome.DONE
           : Outcome.STUCK;
     }
-    if (allowance.permits(victim)) {
+    if (allowance.permits(victim) && keyspace.guardOf(victim.database(), victim.key()) == null) {
       if (!delete(victim, nowMs)) {
         return Outcome.SKIPPED;
       }

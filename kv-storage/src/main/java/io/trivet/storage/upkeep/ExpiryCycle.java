@@ -126,6 +126,7 @@ public final class ExpiryCycle {
       int space = each.expiry().space();
       if (!each.isStale()
           && keyspace.databaseOf(space) >= 0
+          && keyspace.guardOf(keyspace.databaseOf(space), each.expiry().key()) == null
           && keyspace.slotOf(each.expiry().key()) == each.expiry().slot()
           && !keyspace.droppedSlots().has(space, each.expiry().slot())) {
         due.add(

@@ -3,6 +3,7 @@ package io.trivet.storage.upkeep;
 import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.LinkConflictException;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.reservation.ReservedException;
@@ -90,7 +91,7 @@ final class KeyDeleter {
       return isRemoved;
     } catch (ColdMissException | SlotDroppedException _) {
       return false; // it is gone by other means
-    } catch (ReservedException _) {
+    } catch (ReservedException | LinkConflictException _) {
       return false; // another key goes in its place
     }
   }

@@ -353,6 +353,12 @@ public final class StreamRows {
     }
   }
 
+  /// The change that adds what a row holds, unless that is a block or a summary.
+  public static StreamChange change(byte[] name, byte[] content) {
+    ByteBuffer row = ByteBuffer.wrap(name);
+    return change(row.get(), row, ByteBuffer.wrap(content));
+  }
+
   private static StreamChange change(byte kind, ByteBuffer row, ByteBuffer value) {
     if (kind == HEAD) {
       return new StreamChange.PutHead(new StreamHead(id(value), id(value), value.getLong()));

@@ -275,6 +275,15 @@ public final class StreamValue extends CollectionValue {
     forEachRow(row -> visitor.row(row.array(), valueOf(row)));
   }
 
+  /// Shows the rows of [#allRows] except for the blocks, which may be cold.
+  public void metadataRows(RowSink visitor) {
+    forEachRow(row -> {
+      if (!StreamRows.isBlock(row.array())) {
+        visitor.row(row.array(), valueOf(row));
+      }
+    });
+  }
+
   /// Takes the part that a row of another stream holds; the value is taken over.
   ///
   /// @throws CorruptValueException if that is no such row, or it comes too early or twice
