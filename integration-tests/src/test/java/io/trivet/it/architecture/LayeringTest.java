@@ -68,6 +68,7 @@ final class LayeringTest {
               "storage.member",
               "storage.image",
               "storage.snapshot",
+              "storage.change",
               "storage.repository"),
           layer(
               "Consensus",
@@ -95,6 +96,7 @@ final class LayeringTest {
               "server.receipt",
               "server.crossshard",
               "server.crossshard.protocol",
+              "server.link",
               "server.crossshard.host",
               "server.crossshard.step",
               "server.replication"),
@@ -106,7 +108,8 @@ final class LayeringTest {
               "server.lua",
               "server.script",
               "server.view"),
-          layer("Membership", "server.cluster", "server.backup", "server.failover"),
+          layer(
+              "Membership", "server.cluster", "server.backup", "server.mirror", "server.failover"),
           layer(
               "Commands",
               "server.command",
@@ -360,6 +363,7 @@ final class LayeringTest {
             .dependOnClassesThat(
                 resideInAPackage("io.trivet.server.*..")
                     .and(resideOutsideOfPackage("io.trivet.server.web"))
+                    .and(resideOutsideOfPackage("io.trivet.server.link.."))
                     .and(resideOutsideOfPackage("io.trivet.server.rdb"))));
   }
 

@@ -79,6 +79,10 @@ final class LeftOut {
         "upgrade|finalize upgrade|help upgrade|status");
     because("is a command of ours; LiveDoctorTest has it", "metrics");
     because(
+        "is a command of ours; NodeMirrorTest has it",
+        "mirror|ack mirror|apply mirror|export mirror|help mirror|keys"
+            + " mirror|read mirror|report mirror|stage mirror|update");
+    because(
         "is a command of ours; NodeBackupTest has it",
         "backup|cut backup|digest backup|done backup|frames backup|help backup|hold backup|open"
             + " backup|primaries backup|read backup|sum");

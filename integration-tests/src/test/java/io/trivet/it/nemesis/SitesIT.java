@@ -88,6 +88,7 @@ final class SitesIT {
         "median write at the primary's site: %.1f ms%n", medianMs(2, "SET", "a", "1"));
     readsSeeEveryAcknowledgedTransaction();
     keyWhoseExtensionIsInFlightDoesNotExpire();
+    localReadCountsAsAnAccess();
     losePrimarySite();
   }
 
@@ -117,6 +118,19 @@ final class SitesIT {
       extended += Integer.parseInt(exists);
     }
     assertThat(extended).isPositive();
+  }
+
+  private void localReadCountsAsAnAccess() throws Exception {
+    call(2, "SET", "cached", "1");
+    Nemesis.last(4_000);
+    assertThat(idleSeconds()).isGreaterThan(2);
+    assertThat(call(3, "GET", "cached").text()).isEqualTo("1");
+    Nemesis.last(500);
+    assertThat(idleSeconds()).isLessThan(3);
+  }
+
+  private int idleSeconds() throws Exception {
+    return Integer.parseInt(call(2, "OBJECT", "IDLETIME", "cached").text());
   }
 
   private void losePrimarySite() throws Exception {

@@ -52,7 +52,7 @@ final class RosterStepText {
       case COPY_BEHIND -> "a copy to be in sync";
       case UNAPPLIED_WAL -> "a copy to apply its WAL";
       case MIN_IN_SYNC -> "an operator to lower min-in-sync";
-      case UNARCHIVED_WAL -> "a copy's WAL to be archived";
+      case UNARCHIVED_WAL -> "a copy's WAL to be archived, or read by a link";
       case BACKOFF -> "the next attempt at the move";
       case CHILD_PENDING -> "the cluster map to list the new shard";
     };

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// never beside a cut of the log or its end.
 ///
 /// Threads: one.
-final class LogTap implements AutoCloseable {
+public final class LogTap implements AutoCloseable {
   private static final int BATCH_BYTES = 256 << 10;
 
   private final Storage storage;
@@ -35,14 +35,14 @@ final class LogTap implements AutoCloseable {
   private final List<ArchivedSplit> splits = new ArrayList<>();
 
   /// @param from the end of a frame, or where the log begins
-  LogTap(Storage storage, int epoch, long from) {
+  public LogTap(Storage storage, int epoch, long from) {
     this.storage = storage;
     this.epoch = epoch;
     this.reader = storage.log().reader(from, BATCH_BYTES);
   }
 
   /// The frame that ends at a sequence; null if the log has none there, or no more.
-  static @Nullable FrameMark frameEndingAt(Storage storage, int epoch, long sequence)
+  public static @Nullable FrameMark frameEndingAt(Storage storage, int epoch, long sequence)
       throws IOException {
     long from = storage.log().segmentStart(sequence - 1);
     if (from < 0 || sequence > storage.log().publishedSequence()) {
@@ -60,7 +60,7 @@ final class LogTap implements AutoCloseable {
   }
 
   /// Up to where bytes were taken.
-  long position() {
+  public long position() {
     return reader.position() - batch.remaining();
   }
 
@@ -77,7 +77,7 @@ final class LogTap implements AutoCloseable {
   }
 
   /// The next bytes below `limit`, the end of a frame; none only if the limit is reached.
-  byte[] take(long limit, int mostBytes) throws IOException {
+  public byte[] take(long limit, int mostBytes) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(limit - position(), 0, mostBytes));
     fill(bytes, limit);
     if (bytes.hasRemaining()) {

@@ -67,6 +67,14 @@ public final class BackupOptions {
               "WAL kept on disk while archiving is behind, free space permitting. Beyond it,"
                   + " writes continue and the archive gets a gap, which requires a new backup.");
 
+  public static final Option<Long> MIRROR_KEEP_SIZE =
+      memory("mirror-keep-size", MIB, Long.MAX_VALUE)
+          .atRunTime()
+          .byDefault(8192L * MIB)
+          .means(
+              "WAL kept per shard for mirrors and change feeds that are behind, free space permitting."
+                  + " Beyond it, writes continue and the link breaks until it is reseeded.");
+
   private BackupOptions() {}
 
   /// The backup repository as Unicode text; empty if there is none.
@@ -101,6 +109,7 @@ public final class BackupOptions {
             BACKUP_PASSWORD_FILE,
             ARCHIVE_LOG,
             ARCHIVE_INTERVAL_MS,
-            ARCHIVE_KEEP_SIZE));
+            ARCHIVE_KEEP_SIZE,
+            MIRROR_KEEP_SIZE));
   }
 }

@@ -29,6 +29,7 @@ import io.trivet.server.view.LeasedReads;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.LinkConflictException;
 import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ReadVersions;
@@ -93,7 +94,10 @@ final class KeyedExecution {
       if (!runner.runInPlace(session, handler, request, slot)) {
         return false;
       }
-    } catch (ColdMissException | ReservedException | FrameTooLargeException _) {
+    } catch (ColdMissException
+        | ReservedException
+        | FrameTooLargeException
+        | LinkConflictException _) {
       return false; // the plain way meets it again, and waits or refuses
     }
     session.outbox().replied(bytesBefore, txn.observedSequence());
@@ -134,9 +138,14 @@ final class KeyedExecution {
     txn.readOnly();
     return runner.<@Nullable Reply>run(() -> {
       Reply reply = isRound ? readWithVersions(session, call) : lockAndExecute(session, call);
-      return !txn.hidesExpired() && lease.permits(keys(call), txn.observedSequence())
-          ? reply
-          : null;
+      List<Bytes> keys = keys(call);
+      if (txn.hidesExpired() || !lease.permits(keys, txn.observedSequence())) {
+        return null;
+      }
+      if (!session.caller().keepsAccessClock()) {
+        lease.used(call.databaseIndex(), keys);
+      }
+      return reply;
     });
   }
 

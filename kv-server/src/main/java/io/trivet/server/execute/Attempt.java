@@ -15,6 +15,7 @@ import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.LinkConflictException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.Draws;
@@ -226,6 +227,7 @@ public final class Attempt {
     } catch (ColdMissException
         | ReservedException
         | FrameTooLargeException
+        | LinkConflictException
         | ReadOnlyException
         | RollbackException e) {
       throw e;

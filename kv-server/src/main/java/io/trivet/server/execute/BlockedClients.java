@@ -13,6 +13,7 @@ import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Session;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.LinkConflictException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.OwnedTxn;
@@ -265,6 +266,8 @@ public final class BlockedClients {
       return null; // not the value it waits for
     } catch (CommandError e) {
       return e.reply();
+    } catch (LinkConflictException conflict) {
+      return ErrorReplies.error(conflict).reply();
     } catch (NoRoomException need) {
       if (!need.isWorthWaiting() || txn.changedBytes() != changedBytes) {
         return Reply.error(ErrorReplies.reason(need));

@@ -21,6 +21,7 @@ import io.trivet.server.command.SessionHandler;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.crossshard.step.Caller;
+import io.trivet.server.crossshard.strategy.UsedKey;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.route.CrossShardRules;
@@ -38,6 +39,7 @@ import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ScanLimitException;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -240,6 +242,25 @@ public final class CommandExecutor {
     txn.raiseMisses(spec.readsKeys());
     boolean adds = spec.has(CommandFlag.DENY_OOM);
     txn.heap().growth().beginCommand(adds ? CommandTraits.frameBytes(call.request()) : 0);
+    if (txn.keyspace().hasGuards() && spec.has(CommandFlag.WRITE) && !txn.isReadOnly()) {
+      requireOwnedKeys(txn, call);
+    }
+  }
+
+  /// Storage refuses only actual changes, but a write that finds nothing to change on a mirror must
+  /// not succeed or block either.
+  private static void requireOwnedKeys(OwnedTxn txn, Call call) {
+    List<UsedKey> keys = UsedKey.of(call, txn.keyspace().databaseCount());
+    // With DB, the target of COPY is listed in both databases, and written only in the last.
+    boolean isCopy =
+        call.spec().databaseWord(call.request()) >= 0
+            && !keys.isEmpty()
+            && !keys.getFirst().isWritten();
+    for (UsedKey key : isCopy ? List.of(keys.getLast()) : keys) {
+      if (key.isWritten()) {
+        txn.keyspace().requireOwned(key.database(), key.key());
+      }
+    }
   }
 
   /// A standby may apply new placement rules at any time. The request must then be routed again,

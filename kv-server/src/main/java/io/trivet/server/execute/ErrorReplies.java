@@ -6,6 +6,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.keyspace.LinkConflictException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.memory.MemoryFullException;
@@ -29,6 +30,7 @@ public final class ErrorReplies {
     return switch (e) {
       case CommandError error -> error.reply();
       case WrongTypeException _ -> Reply.error(ErrorText.WRONG_TYPE);
+      case LinkConflictException conflict -> error(conflict).reply();
       case SlotDroppedException _ -> Reply.error(ErrorText.SLOT_NOT_SERVED);
       case NoRoomException need -> Reply.error(reason(need));
       case StringTooLargeException _ -> Reply.error(ErrorText.REPLY_TOO_LARGE);
@@ -48,6 +50,17 @@ public final class ErrorReplies {
     return spec.handler() == FlowHandler.EXEC
         ? Reply.error(ErrorText.EXEC_ABORTED_BECAUSE, reason.sentence())
         : reason.reply();
+  }
+
+  /// The error for a change that a link forbids.
+  static CommandError error(LinkConflictException conflict) {
+    ErrorText text =
+        switch (conflict.reason()) {
+          case MIRRORED -> ErrorText.NOT_OWNER;
+          case LEASE_EXPIRED -> ErrorText.LINK_LEASE_EXPIRED;
+          case SWAP -> ErrorText.LINK_FORBIDS_SWAP;
+        };
+    return new CommandError(text, conflict.link());
   }
 
   /// The error for a command that has no room.

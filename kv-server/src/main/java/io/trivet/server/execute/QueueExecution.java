@@ -11,6 +11,7 @@ import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.LinkConflictException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.Libraries;
@@ -140,6 +141,9 @@ public final class QueueExecution {
           e instanceof NoRoomException need
               ? ErrorReplies.reason(need)
               : ErrorText.CHANGE_TOO_LARGE);
+    } catch (LinkConflictException conflict) {
+      attempt.takeBack(database);
+      return Reply.error(ErrorText.EXEC_ABORTED_BECAUSE, ErrorReplies.error(conflict).sentence());
     } catch (UncheckedIOException | RollbackException e) {
       attempt.takeBack(database); // a lasting transaction reads pages in the middle of a command
       throw e;

@@ -216,6 +216,11 @@ final class Following implements StandbyCopy, LinkListener {
   }
 
   @Override
+  public HotKeys takeUsedKeys() {
+    return readLease.takeUsed();
+  }
+
+  @Override
   public boolean wantsReadLease() {
     return readLease.isWanted();
   }

@@ -88,6 +88,11 @@ final class LeadingLog implements PrimaryNode {
   }
 
   @Override
+  public void touch(HotKeys used, long nowMs) {
+    used.touch(storage.keyspace(), nowMs);
+  }
+
+  @Override
   public HotKeys hotKeys(long cursor, long nowMs) {
     return HotKeys.list(storage.keyspace(), cursor, nowMs);
   }

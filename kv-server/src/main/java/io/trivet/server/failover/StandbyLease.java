@@ -3,10 +3,13 @@ package io.trivet.server.failover;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.view.LeasedReads;
+import io.trivet.storage.cold.HotKeys;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -24,6 +27,7 @@ final class StandbyLease implements LeasedReads {
   private final LongSupplier clockNs;
   private final LongAdder requested = new LongAdder();
   private final LongAdder permitted = new LongAdder();
+  private final Set<HotKeys.Name> used = ConcurrentHashMap.newKeySet();
   private volatile long requestedAtLastLook;
   private volatile long wantedUntilNs;
   private volatile @Nullable Held held;
@@ -61,6 +65,23 @@ final class StandbyLease implements LeasedReads {
     }
     permitted.increment();
     return true;
+  }
+
+  /// Beyond one page per renewal, the primary gets a sample.
+  @Override
+  public void used(int database, List<Bytes> keys) {
+    for (int i = 0; i < keys.size() && used.size() < HotKeys.MAX_NAMES; i++) {
+      if (keys.get(i).length() <= HotKeys.MAX_KEY_BYTES) {
+        used.add(new HotKeys.Name(database, keys.get(i)));
+      }
+    }
+  }
+
+  /// The keys that were used since the last call.
+  HotKeys takeUsed() {
+    List<HotKeys.Name> names = used.stream().limit(HotKeys.MAX_NAMES).toList();
+    names.forEach(used::remove);
+    return new HotKeys(HotKeys.END, names);
   }
 
   @Override

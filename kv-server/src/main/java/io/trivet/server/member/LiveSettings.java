@@ -1,5 +1,6 @@
 package io.trivet.server.member;
 
+import io.trivet.server.config.BackupOptions;
 import io.trivet.server.config.BadValueException;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigAccess;
@@ -134,6 +135,9 @@ public final class LiveSettings {
     follow(
         DurabilityOptions.WAL_KEEP_SIZE,
         () -> storage.log().retainedBytes(Settings.retainedLogBytes(config, shares.share())));
+    follow(
+        BackupOptions.MIRROR_KEEP_SIZE,
+        () -> storage.linkRetention().maxBytes(config.get(BackupOptions.MIRROR_KEEP_SIZE)));
     follow(
         DurabilityOptions.DISK_RESERVE_SIZE,
         () -> storage.diskReserve().bytes(Settings.diskReserveBytes(config)));

@@ -36,6 +36,7 @@ import io.trivet.server.failover.Vote;
 import io.trivet.server.failover.Waiting;
 import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.mirror.LinkFigures;
 import io.trivet.server.net.Listener;
 import io.trivet.server.process.Supervision;
 import io.trivet.server.session.BlockedCalls;
@@ -269,6 +270,7 @@ public final class MemberRun {
     data.bind(metrics, config);
     if (made != null) {
       made.start(metrics);
+      links().bind(metrics);
     }
     if (data instanceof StoredData stored) {
       scrub(stored);
@@ -371,11 +373,17 @@ public final class MemberRun {
         : disks.clones(plan.shard(), stored.storage(), stored.watermark()::committedSequence);
   }
 
+  private LinkFigures links() {
+    return new LinkFigures(node.runningShards(), plan.shard());
+  }
+
+  /// Moves wait for links as they do for the archive.
   private long archivedSequence() {
     BackupControl.Archive archive = backups == null ? BackupControl.Archive.OFF : backups.archive();
-    return archive.status() == BackupControl.ArchiveStatus.OFF
-        ? MemberData.NO_ARCHIVE
-        : archive.sequence();
+    long archived =
+        archive.status() == BackupControl.ArchiveStatus.OFF ? Long.MAX_VALUE : archive.sequence();
+    long needed = Math.min(archived, links().neededSequence());
+    return needed == Long.MAX_VALUE ? MemberData.NO_ARCHIVE : needed;
   }
 
   private NodeSurroundings surroundings(Waiting waiting) {

@@ -14,6 +14,7 @@ import io.trivet.server.crossshard.protocol.ShardBranches;
 import io.trivet.server.crossshard.strategy.LibraryRepair;
 import io.trivet.server.crossshard.transport.NoPeers;
 import io.trivet.server.failover.Interceptor;
+import io.trivet.server.mirror.ShardLinks;
 import io.trivet.server.net.Listener;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.storage.key.PlacementRules;
@@ -46,6 +47,8 @@ record MemberTransactions(Node node, Listener listener, Services services, Store
         data.stalls(),
         parts.intercept(FrameRunner.class, listener.dispatcherOf(loop).frames()),
         shard -> parts.intercept(ShardBranches.class, branches(shard)),
+        (shard, log, stored) ->
+            new ShardLinks(shard, log, stored, data.storage(), services.access()),
         () -> ClusterOptions.forwardTimeoutMs(config),
         node.clock(),
         node.runtime().random());

@@ -108,6 +108,14 @@ public final class MetricSpecs {
           "Time of the last backup that this member knows of; 0 if there is none.");
   public static final MetricSpec BACKUP_FAILURES =
       counter("trivet_backup_failures_total", "Failed scheduled backups and prunes.");
+  public static final MetricSpec MIRROR_LINKS =
+      gauge("trivet_mirror_links", "Links of which this primary is the source or the target.");
+  public static final MetricSpec MIRROR_BROKEN_LINKS =
+      gauge("trivet_mirror_broken_links", "Links that need an operator.");
+  public static final MetricSpec MIRROR_LAG =
+      gauge("trivet_mirror_lag_seconds", "Time since the slowest link's target had all changes.");
+  public static final MetricSpec MIRROR_RETAINED =
+      gauge("trivet_mirror_retained_bytes", "WAL that the slowest link's target still needs.");
   public static final MetricSpec ARCHIVE_LAG =
       gauge(
           "trivet_archive_lag_seconds",
@@ -526,6 +534,7 @@ public final class MetricSpecs {
                 CHECKPOINT_DIRTY,
                 CHECKPOINT_FAILURES)),
         sectionOfCorruption(),
+        sectionOfLinks(),
         new Section(
             "Backups",
             Scope.DATA,
@@ -569,6 +578,13 @@ public final class MetricSpecs {
             COLD_READS,
             COLD_PAGE_READS,
             COLD_READ_DURATION));
+  }
+
+  private static Section sectionOfLinks() {
+    return new Section(
+        "Mirrors and change feeds",
+        Scope.DATA,
+        List.of(MIRROR_LINKS, MIRROR_BROKEN_LINKS, MIRROR_LAG, MIRROR_RETAINED));
   }
 
   private static Section sectionOfCorruption() {

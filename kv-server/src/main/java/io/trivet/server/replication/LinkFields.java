@@ -129,7 +129,7 @@ final class LinkFields {
           out.flag(isReset).bytes(chunks.array());
       case HotKeysWanted wanted -> out.u64(wanted.cursor());
       case HotKeyPage hot -> write(hot.page(), out);
-      case ReadLeaseWanted wanted -> out.u64(wanted.request());
+      case ReadLeaseWanted wanted -> write(wanted.used(), out.u64(wanted.request()));
       case ReadLease(_, _, ReadGrant grant) ->
           out.u64(grant.request()).u64(grant.durationNs()).u64(grant.fromSequence());
       case ReadLeaseReturned returned -> out.u64(returned.request());
@@ -171,7 +171,7 @@ final class LinkFields {
           new Receipts(epoch, session, new Batch(in.flag(), Bytes.of(in.bytes(Batch.MAX_BYTES))));
       case 23 -> new HotKeysWanted(epoch, session, in.u64());
       case 24 -> new HotKeyPage(epoch, session, hotKeys(in));
-      case 25 -> new ReadLeaseWanted(epoch, session, in.u64());
+      case 25 -> new ReadLeaseWanted(epoch, session, in.u64(), hotKeys(in));
       case 26 -> new ReadLease(epoch, session, new ReadGrant(in.u64(), in.u64(), in.u64()));
       case 27 -> new ReadLeaseReturned(epoch, session, in.u64());
       default -> throw new MalformedMessageException("a message of type " + type);

@@ -186,7 +186,9 @@ sealed interface LinkMessage {
   /// Standby: it wants a read lease (ADR 0183).
   ///
   /// @param request counts from 1 in each session
-  record ReadLeaseWanted(int epoch, long session, long request) implements LinkMessage {}
+  /// @param used keys that its clients have read
+  record ReadLeaseWanted(int epoch, long session, long request, HotKeys used)
+      implements LinkMessage {}
 
   /// Primary: the reply to [ReadLeaseWanted].
   record ReadLease(int epoch, long session, ReadGrant grant) implements LinkMessage {}

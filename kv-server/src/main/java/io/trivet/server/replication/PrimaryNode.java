@@ -54,4 +54,7 @@ public interface PrimaryNode {
   ///
   /// @param partial the one of which the standby has a part, if it can still be had; zeros: none
   ImageFeed image(NodeId standby, UUID partial) throws IOException;
+
+  /// Counts keys that a standby's clients have read as used. Does not block.
+  default void touch(HotKeys used, long nowMs) {}
 }

@@ -65,7 +65,9 @@ final class ReadLeaseRenewal {
       probeNs = nowNs;
       if (wasInTime && sentNs.size() < MAX_UNANSWERED) {
         sentNs.add(nowNs);
-        link.send(new LinkMessage.ReadLeaseWanted(epoch, session, answered + sentNs.size()));
+        link.send(
+            new LinkMessage.ReadLeaseWanted(
+                epoch, session, answered + sentNs.size(), copy.takeUsedKeys()));
       }
     }
     link.after(INTERVAL_MS, this::renew);

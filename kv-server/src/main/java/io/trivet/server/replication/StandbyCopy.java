@@ -117,4 +117,9 @@ public interface StandbyCopy {
   ///
   /// @throws IOException if the manifest is none, or there is no room
   ImageTarget image(Bytes manifest) throws IOException;
+
+  /// Some of the keys that clients have read under the lease since the last call.
+  default HotKeys takeUsedKeys() {
+    return new HotKeys(HotKeys.END, List.of());
+  }
 }

@@ -278,7 +278,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
       case LinkMessage.HotKeysWanted wanted when state == State.FOLLOWING ->
           sendHotKeys(wanted.cursor());
       case LinkMessage.ReadLeaseWanted wanted when state == State.FOLLOWING ->
-          grantReadLease(wanted.request());
+          grantReadLease(wanted.request(), wanted.used());
       case LinkMessage.ReadLeaseReturned returned when state == State.FOLLOWING ->
           known()
               .tenure()
@@ -453,7 +453,8 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
         this::close);
   }
 
-  private void grantReadLease(long request) {
+  private void grantReadLease(long request, HotKeys used) {
+    known().tenure().node().touch(used, link.clock().wallMs());
     wantsReadLease = true;
     Greeted known = known();
     known

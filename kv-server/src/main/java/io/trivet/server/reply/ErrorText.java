@@ -634,6 +634,26 @@ public enum ErrorText {
   BACKUP_NOT_OPEN("ERR BACKUP OPEN comes first, on the same connection."),
   BACKUP_RANGE("ERR BACKUP argument is out of range."),
   BACKUP_FAILED("ERR BACKUP failed: %s"),
+  NOT_OWNER(
+      "NOTOWNER The link %s makes these keys read-only on this site; nothing was changed. Write to their owner, or see kv mirror status"),
+  LINK_LEASE_EXPIRED(
+      "NOTOWNER The link %s has --fence-after, and its target has not confirmed recent writes; nothing was changed. See kv mirror status"),
+  LINK_FORBIDS_SWAP(
+      "ERR The link %s could not repeat this SWAPDB. It must cover both databases without prefixes, and in a cluster the command must go to a node port"),
+  LINK_BROKEN("LINKBROKEN %s"),
+  LINK_GAP(
+      "LINKBROKEN the WAL that the target needs was deleted, because of mirror-keep-size, a full disk or a full resync. Run kv mirror reseed"),
+  LINK_OTHER_TIMELINE(
+      "LINKBROKEN the WAL at sequence %d is not what the target has received, as after a restore or a forced failover. Run kv mirror reseed"),
+  LINK_NO_DATABASE("LINKBROKEN the target has no database %d. Raise the directive databases there"),
+  LINK_BUSY("TRYAGAIN the link must wait: %s"),
+  LINK_CHANGED(
+      "TRYAGAIN another runner or command has changed the link, or the shard's slots have changed"),
+  LINK_NOT_PRIMARY("TRYAGAIN this member is not a serving primary"),
+  LINK_IN_DOUBT("INDOUBT the primary's epoch ended during the link's request"),
+  LINK_MALFORMED("ERR invalid MIRROR request. Use kv mirror of the same release"),
+  RULES_AWAIT_LINK(
+      "TRYAGAIN A link has a batch that is not applied yet. Make sure that kv mirror run is running"),
   VERIFY_BUSY("ERR VERIFY already in progress."),
   VERIFY_ON_REPLICA("ERR VERIFY is not valid when server is not the primary."),
   VERIFY_NO_REPLICAS("ERR VERIFY requires a connected replica."),

@@ -70,7 +70,6 @@ final class PipelineOrder {
     Route.Forward forward = route.otherwise();
     Route admitted = admit(new Route.Local(forward.shard().number()), spec, forward.facts());
     if (admitted instanceof Route.Local) {
-
       return route;
     }
     if (admitted instanceof Route.Wait.Commit) {

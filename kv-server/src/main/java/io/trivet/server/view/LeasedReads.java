@@ -15,6 +15,9 @@ public interface LeasedReads {
   /// @param observedSequence what the reply depends on
   boolean permits(List<Bytes> keys, long observedSequence);
 
+  /// Notes that a client has used keys, for the primary's LRU and LFU clocks.
+  void used(int database, List<Bytes> keys);
+
   /// How often [#request] was called.
   long requested();
 

@@ -71,7 +71,8 @@ final class LinkMessages {
         new LinkMessage.HotKeysWanted(3, 9, 5L << 32),
         new LinkMessage.HotKeyPage(
             3, 9, new HotKeys(HotKeys.END, List.of(new HotKeys.Name(2, Bytes.utf8("key"))))),
-        new LinkMessage.ReadLeaseWanted(3, 9, 7),
+        new LinkMessage.ReadLeaseWanted(
+            3, 9, 7, new HotKeys(HotKeys.END, List.of(new HotKeys.Name(2, Bytes.utf8("key"))))),
         new LinkMessage.ReadLease(3, 9, new ReadGrant(7, 200_000_000, 4_096)),
         new LinkMessage.ReadLeaseReturned(3, 9, 7));
   }

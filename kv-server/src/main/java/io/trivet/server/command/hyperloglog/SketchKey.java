@@ -55,7 +55,7 @@ final class SketchKey {
       return header == null ? 0 : header.estimate();
     }
     long estimate = read().registers().estimate();
-    if (!txn.isReadOnly()) {
+    if (!txn.isReadOnly() && txn.keyspace().guardOf(txn.database(), key) == null) {
       txn.putRange(key, 0, header.withEstimate(estimate).before(new byte[0]));
     }
     return estimate;

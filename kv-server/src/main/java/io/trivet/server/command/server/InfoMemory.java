@@ -2,6 +2,9 @@ package io.trivet.server.command.server;
 
 import io.trivet.server.config.ConfigAccess;
 import io.trivet.server.config.DurabilityOptions;
+import io.trivet.server.crossshard.host.RunningShards;
+import io.trivet.server.link.LinkReport;
+import io.trivet.server.mirror.LinkFigures;
 import io.trivet.server.script.Catalog;
 import io.trivet.server.script.Scripts;
 import io.trivet.server.view.BackupControl;
@@ -146,6 +149,27 @@ final class InfoMemory {
     corruption(text, session);
     writeStall(text, session);
     backups(text, server.backups());
+    links(text, server.runningShards());
+  }
+
+  /// The links of all primaries on this node, if there are any.
+  private static void links(InfoText text, RunningShards shards) {
+    List<LinkReport.Status> links =
+        shards.all().stream()
+            .flatMap(each -> new LinkFigures(shards, each.shard()).statuses().stream())
+            .toList();
+    if (!links.isEmpty()) {
+      text.field(
+          "trivet_mirror_lag_ms",
+          links.stream().mapToLong(LinkReport.Status::lagMs).max().orElseThrow());
+      text.field(
+          "trivet_mirror_broken_links",
+          links.stream()
+              .filter(link -> !link.problem().isEmpty())
+              .map(LinkReport.Status::name)
+              .distinct()
+              .count());
+    }
   }
 
   /// The node port of a cluster answers for all copies on the node.

@@ -28,6 +28,7 @@ public final class ServerCommands {
         Latency.SPEC,
         Lolwut.SPEC,
         Memory.SPEC,
+        Mirror.SPEC,
         MetricsText.SPEC,
         Module.SPEC,
         Monitor.SPEC,

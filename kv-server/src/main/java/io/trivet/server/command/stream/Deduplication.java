@@ -74,7 +74,8 @@ final class Deduplication {
         && producers.find(entry.producer(), entry.idempotentId()) == null) {
       stream.apply(new StreamChange.RemoveProduced(entry.producer(), own.first().idempotentId()));
     }
-    stream.apply(new StreamChange.PutProduced(entry));
+    // The settings come first, because a linked Redis forgets its IDs when they change.
     stream.apply(new StreamChange.PutIdempotency(settings.afterAdd()));
+    stream.apply(new StreamChange.PutProduced(entry));
   }
 }

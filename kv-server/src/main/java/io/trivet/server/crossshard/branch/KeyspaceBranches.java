@@ -78,7 +78,12 @@ public final class KeyspaceBranches implements ShardBranches {
     this.reservations = txn.keyspace().reservations();
     this.residence = new Residence(txn.keyspace());
     this.rules = txn.keyspace().rules();
-    this.ruleSteps = new RuleSteps(services.clientPause(), txn.keyspace(), site.loop());
+    this.ruleSteps =
+        new RuleSteps(
+            services.clientPause(),
+            txn.keyspace(),
+            site.loop(),
+            () -> server.runningShards().links(site.shard()));
     this.avoidsLoopUntilNs = services.clock().monotonicNs();
   }
 

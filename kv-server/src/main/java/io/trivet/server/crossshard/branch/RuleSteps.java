@@ -2,6 +2,7 @@ package io.trivet.server.crossshard.branch;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.raft.PeerVersions;
+import io.trivet.server.crossshard.host.LinkService;
 import io.trivet.server.crossshard.step.RuleOperation;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Executes [RuleOperation]s on one primary, and keeps its search between them (ADR 0131).
@@ -34,6 +36,8 @@ final class RuleSteps {
   private final ClientPause pause;
   private final Keyspace keyspace;
   private final ScheduledExecutorService timer;
+  private final Supplier<@Nullable LinkService> links;
+  private volatile @Nullable Reservation relocating;
 
   @GuardedBy("this")
   private @Nullable MisplacedKeys search;
@@ -41,7 +45,12 @@ final class RuleSteps {
   @GuardedBy("this")
   private @Nullable Future<?> timeout;
 
-  RuleSteps(ClientPause pause, Keyspace keyspace, ScheduledExecutorService timer) {
+  RuleSteps(
+      ClientPause pause,
+      Keyspace keyspace,
+      ScheduledExecutorService timer,
+      Supplier<@Nullable LinkService> links) {
+    this.links = links;
     this.pause = pause;
     this.keyspace = keyspace;
     this.timer = timer;
@@ -71,13 +80,26 @@ final class RuleSteps {
       }
       case RuleOperation.HoldWatches _ ->
           Reply.integer(pause.holdWatches(2 * RuleOperation.HoldWatches.DRAIN_MS) ? 1 : 0);
-      case RuleOperation.ListKeys(PlacementRules rules) -> list(rules, txn);
+      case RuleOperation.ListKeys(PlacementRules rules) -> {
+        LinkService service = links.get();
+        if (service != null && !service.drainParts()) {
+          throw new CommandError(ErrorText.RULES_AWAIT_LINK);
+        }
+        relocating = holder;
+        yield list(rules, txn);
+      }
       case RuleOperation.Relocate move -> {
+        relocating = null;
         Relocation.write(draft, txn, holder, move.rules(), move.leaving(), move.arriving());
 
         yield Reply.OK;
       }
     };
+  }
+
+  /// Whether this holder exports keys in order to move them.
+  boolean isRelocating(Reservation holder) {
+    return holder.equals(relocating);
   }
 
   private synchronized MisplacedKeys searchFor(PlacementRules rules, boolean mayBegin) {

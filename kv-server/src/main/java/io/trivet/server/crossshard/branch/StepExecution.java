@@ -237,6 +237,9 @@ final class StepExecution implements BranchTask.Work {
           List.of(Item.of(inspect(txn, new DatabaseKey(database, key))));
       case Operation.Export(int database, Bytes key, boolean withContent) -> {
         DatabaseKey held = commands.requireHeld(new DatabaseKey(database, key));
+        if (ruleSteps.isRelocating(holder)) {
+          txn.showExpiredMirrors();
+        }
         Bytes copy =
             borrowing.export(txn, held, withContent, (int) Math.max(0, maxBytes - resultBytes));
         yield List.of(new Item(Reply.NONE, Reply.bulk(copy)));

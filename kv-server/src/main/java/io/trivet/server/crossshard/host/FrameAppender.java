@@ -47,7 +47,7 @@ final class FrameAppender {
   private static final int SHRINK_FACTOR = 16;
 
   private static final class Pending {
-    final FrameContent content;
+    final FrameWork content;
     final LongConsumer appended;
 
     /// The keys that were loaded for it, which stay in memory until it is appended.
@@ -57,8 +57,8 @@ final class FrameAppender {
 
     boolean hasFailedToLoad;
 
-    Pending(TransactionFrame frame, LongConsumer appended) {
-      this.content = new FrameContent(frame);
+    Pending(FrameWork content, LongConsumer appended) {
+      this.content = content;
       this.appended = appended;
     }
   }
@@ -117,7 +117,12 @@ final class FrameAppender {
 
   /// See [io.trivet.server.crossshard.protocol.ShardLog#append].
   void append(TransactionFrame frame, LongConsumer appended) {
-    Pending pending = new Pending(frame, appended);
+    append(new FrameContent(frame), appended);
+  }
+
+  /// See [EpochLog#append].
+  void append(FrameWork work, LongConsumer appended) {
+    Pending pending = new Pending(work, appended);
     if (pending.content.continuesDraft()) {
       long sequence = beforeLastBatch;
       long deadlineNs = thread.nowNs() + STANDBY_WAIT_NS;
@@ -169,6 +174,10 @@ final class FrameAppender {
       return;
     } catch (SlotTakenException _) {
       retryLater(frame, Cause.SCRIPT);
+      return;
+    } catch (RuntimeException e) {
+      forget(frame);
+      frame.content.failed(e);
       return;
     }
     frame.content.committed();

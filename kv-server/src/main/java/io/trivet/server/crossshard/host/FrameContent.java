@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// A [TransactionFrame] with its record encoded, so that it can be tried repeatedly.
 ///
 /// Threads: the shard's.
-final class FrameContent {
+final class FrameContent implements FrameWork {
 
   /// For the frame's header, its dependencies and the key of its record.
   private static final int SLACK_BYTES = 4096;
@@ -40,29 +40,27 @@ final class FrameContent {
     this.dependencies = frame.dependencies();
   }
 
-  /// About how much room it needs in the WAL.
-  int bytes() {
+  @Override
+  public int bytes() {
     long bytes = SLACK_BYTES + (long) BYTES_PER_DELETION * deleted.size();
     bytes += applied == null ? 0 : applied.draftBytes();
     bytes += stored == null ? 0 : stored.value.length();
     return (int) Math.min(Integer.MAX_VALUE, bytes);
   }
 
-  /// Whether it applies a draft, or a batch of one.
-  boolean appliesDraft() {
+  @Override
+  public boolean appliesDraft() {
     return applied != null;
   }
 
-  /// Whether it applies the next batch of a draft that earlier frames have begun.
-  boolean continuesDraft() {
+  @Override
+  public boolean continuesDraft() {
     return applied != null && applied.isPartlyApplied();
   }
 
-  /// Makes all changes in a transaction that holds no slot yet. A draft keeps an undo; without one,
-  /// nothing is changed before the last possible cold miss.
-  ///
-  /// @param maxBatchBytes see [io.trivet.storage.draft.DraftBatches#applyNext]
-  void write(OwnedTxn txn, long maxBatchBytes) {
+  /// A draft keeps an undo; without one, nothing is changed before the last possible cold miss.
+  @Override
+  public void write(OwnedTxn txn, long maxBatchBytes) {
     List<Bytes> removed = deleted;
     if (applied == null) {
       txn.lock(TransactionRecords.SLOT);
@@ -101,8 +99,8 @@ final class FrameContent {
     return deleted.isEmpty();
   }
 
-  /// The transaction of [#write] has committed.
-  void committed() {
+  @Override
+  public void committed() {
     if (applied != null) {
       applied.batches().advance();
     }

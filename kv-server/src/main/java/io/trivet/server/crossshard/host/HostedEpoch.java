@@ -14,13 +14,16 @@ import io.trivet.server.crossshard.protocol.ShardEnvironment;
 import io.trivet.server.crossshard.protocol.ShardTransactions;
 import io.trivet.server.crossshard.protocol.TransactionRecord;
 import io.trivet.server.crossshard.protocol.Transport;
+import io.trivet.server.link.LinkRecord;
 import io.trivet.server.thread.RootTask;
 import io.trivet.storage.key.PlacementRules;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.txn.LinkRecords;
 import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -54,6 +57,7 @@ public final class HostedEpoch {
   private static final Logger LOG = LoggerFactory.getLogger(HostedEpoch.class);
 
   private static final long DRAIN_POLL_NS = MILLISECONDS.toNanos(1);
+  private static final long SYNC_POLL_NS = MILLISECONDS.toNanos(1);
   private static final long NO_MEMORY_RETRY_NS = MILLISECONDS.toNanos(1_000);
 
   private final TransactionHost host;
@@ -81,7 +85,7 @@ public final class HostedEpoch {
       int epoch,
       int forcedEpoch,
       @Nullable ShardState state,
-      LongConsumer requestDurable,
+      @Nullable LongConsumer requestDurable,
       LongSupplier standbysApplied) {
 
     SlotRange slots = state == null ? host.slotsInMap().get() : state.range();
@@ -101,7 +105,20 @@ public final class HostedEpoch {
             host.stalls(),
             this::fenceIfRulesChanged);
     this.rules = host.storage().keyspace().rules();
-    this.waits = new CommitWaits(host.gate(), thread, requestDurable);
+    this.waits =
+        new CommitWaits(
+            host.gate(), thread, requestDurable == null ? this::syncAlone : requestDurable);
+  }
+
+  /// A single node is its only copy.
+  private void syncAlone(long sequence) {
+    GroupLog log = host.storage().log();
+    if (isStopped || log.durableSequence() >= sequence) {
+      waits.durable(sequence);
+    } else {
+      log.requestSync();
+      thread.after(SYNC_POLL_NS, () -> syncAlone(sequence));
+    }
   }
 
   /// An automatic resume loses no durable frame, unless nothing was stored (T12).
@@ -145,7 +162,7 @@ public final class HostedEpoch {
             host.storage().keyspace().epoch(),
             0,
             null,
-            _ -> {},
+            null,
             () -> Long.MAX_VALUE);
     CompletableFuture<@Nullable Throwable> started = new CompletableFuture<>();
     alone.start(disk, () -> started.complete(null), started::complete);
@@ -172,8 +189,9 @@ public final class HostedEpoch {
   /// @param started runs on the shard's thread, unless the epoch is stopped first
   /// @param failed gets the reason why the records are unreadable; the primary must not serve then
   public void start(Executor disk, Runnable started, Consumer<Throwable> failed) {
-    if (TransactionRecords.count(host.storage().keyspace()) == 0) {
-      thread.execute(() -> start(List.of(), started, failed));
+    Keyspace keyspace = host.storage().keyspace();
+    if (TransactionRecords.count(keyspace) == 0 && !LinkRecords.exist(keyspace)) {
+      thread.execute(() -> start(List.of(), List.of(), started, failed));
     } else {
       disk.execute(() -> readAndStart(disk, started, failed));
     }
@@ -183,7 +201,8 @@ public final class HostedEpoch {
     try {
       if (!isStopped) {
         List<Bytes> records = StoredShardLog.readRecords(host.storage());
-        thread.execute(() -> start(records, started, failed));
+        List<LinkRecord> links = StoredShardLog.readLinks(host.storage());
+        thread.execute(() -> start(records, links, started, failed));
       }
     } catch (IOException | RuntimeException e) {
       if (!(e.getCause() instanceof MemoryFullException)) {
@@ -211,13 +230,19 @@ public final class HostedEpoch {
     }
   }
 
-  private void start(List<Bytes> records, Runnable started, Consumer<Throwable> failed) {
+  private void start(
+      List<Bytes> records, List<LinkRecord> links, Runnable started, Consumer<Throwable> failed) {
     if (isStopped) {
       return;
     }
     try {
-      shard.start(
-          environment(host.shard() == AttemptId.STANDALONE ? ownRecords(records) : records));
+      StoredShardLog log =
+          new StoredShardLog(
+              host.shard() == AttemptId.STANDALONE ? ownRecords(records) : records,
+              appender,
+              waits);
+      shard.links(host.links().start(shard, log, links));
+      shard.start(environment(log));
     } catch (MalformedTransactionException e) {
       failed.accept(e);
       return;
@@ -252,14 +277,14 @@ public final class HostedEpoch {
     return own;
   }
 
-  private ShardEnvironment environment(List<Bytes> records) {
+  private ShardEnvironment environment(StoredShardLog log) {
     return new ShardEnvironment(
         shard.shard(),
         shard.epoch(),
         forcedEpoch,
         shard.slots(),
         host.branches().apply(shard),
-        new StoredShardLog(records, appender, waits),
+        log,
         transports.apply(shard),
         thread,
         host.clock()::wallMs,

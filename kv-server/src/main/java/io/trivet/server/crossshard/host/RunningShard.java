@@ -31,6 +31,7 @@ public final class RunningShard {
   private @Nullable ShardTransactions transactions;
 
   private volatile @Nullable RuleChanger ruleChanger;
+  private volatile @Nullable LinkService links;
 
   /// Coordinates changes of the placement rules, from any thread.
   @FunctionalInterface
@@ -98,6 +99,15 @@ public final class RunningShard {
   /// Only a shard of a cluster has one.
   public RuleChanger ruleChanger() {
     return Objects.requireNonNull(ruleChanger);
+  }
+
+  /// Null before the start.
+  public @Nullable LinkService links() {
+    return links;
+  }
+
+  void links(LinkService started) {
+    links = started;
   }
 
   void opened(int forcedEpoch) {

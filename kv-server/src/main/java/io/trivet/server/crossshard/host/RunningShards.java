@@ -30,6 +30,12 @@ public final class RunningShards {
     return running.get(shard);
   }
 
+  /// The links of the shard that [#find] returns, or null.
+  public @Nullable LinkService links(int shard) {
+    RunningShard found = find(shard);
+    return found == null ? null : found.links();
+  }
+
   /// All instances that [#find] returns now.
   public List<RunningShard> all() {
     return List.copyOf(running.values());

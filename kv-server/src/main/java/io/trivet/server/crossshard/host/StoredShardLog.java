@@ -2,10 +2,13 @@ package io.trivet.server.crossshard.host;
 
 import io.trivet.server.crossshard.protocol.ShardLog;
 import io.trivet.server.crossshard.protocol.TransactionFrame;
+import io.trivet.server.link.LinkRecord;
+import io.trivet.server.link.MirrorFields;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.txn.LinkRecords;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
@@ -19,7 +22,7 @@ import java.util.function.LongConsumer;
 /// A primary's WAL and its [TransactionRecords], during one epoch.
 ///
 /// Threads: the shard's, except for [#readRecords].
-final class StoredShardLog implements ShardLog {
+final class StoredShardLog implements ShardLog, EpochLog {
   private final FrameAppender appender;
   private final CommitWaits waits;
   private List<Bytes> records;
@@ -43,6 +46,23 @@ final class StoredShardLog implements ShardLog {
         }
       }
       return records;
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  /// The same for the records of the links.
+  static List<LinkRecord> readLinks(Storage storage) throws IOException {
+    try (OwnedTxn txn = OwnedTxn.unlogged(storage.keyspace())) {
+      TransactionRecords stored = LinkRecords.in(txn);
+      List<LinkRecord> links = new ArrayList<>();
+      txn.begin(0, 0);
+      for (Bytes id : stored.ids()) {
+        if (LinkRecords.isLink(id)) {
+          links.add(MirrorFields.decode(readPinned(storage, txn, stored, id), LinkRecord::read));
+        }
+      }
+      return links;
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }
@@ -89,6 +109,11 @@ final class StoredShardLog implements ShardLog {
   @Override
   public void append(TransactionFrame frame, LongConsumer appended) {
     appender.append(frame, appended);
+  }
+
+  @Override
+  public void append(FrameWork work, LongConsumer appended) {
+    appender.append(work, appended);
   }
 
   @Override

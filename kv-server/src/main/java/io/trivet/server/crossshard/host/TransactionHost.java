@@ -34,6 +34,7 @@ public record TransactionHost(
     WriteStalls stalls,
     FrameRunner frames,
     Function<RunningShard, ShardBranches> branches,
+    LinkService.Factory links,
     LongSupplier timeoutMs,
     Clock clock,
     RandomGenerator random) {

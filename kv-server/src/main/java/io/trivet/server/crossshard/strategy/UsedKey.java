@@ -14,11 +14,11 @@ import java.util.List;
 ///
 /// @param isWritten whether the call may change it
 /// @param isInput whether the call needs its value, and not only its existence
-record UsedKey(int database, Bytes key, boolean isWritten, boolean isInput) {
+public record UsedKey(int database, Bytes key, boolean isWritten, boolean isInput) {
 
   /// The keys of a call in their order, repeated ones included. The target of MOVE or COPY appears
   /// in both databases, as in the locks of one server.
-  static List<UsedKey> of(Call call, int databases) {
+  public static List<UsedKey> of(Call call, int databases) {
     CommandSpec spec = call.spec();
     KeyPositions positions = new KeyPositions();
     spec.keys(call, positions);
