@@ -94,14 +94,18 @@ final class SimTransactionWatch {
   }
 
   private static void checkDurable(SimulatedGroup group, LogPosition position) {
+    checkDurable(group, position.epoch(), position.sequence());
+  }
+
+  static void checkDurable(SimulatedGroup group, int epoch, long sequence) {
     GroupConfig config = group.quorum.newest();
     for (SimCopy copy : group.copies()) {
       SimServer holder = copy.server();
       if (holder != null
-          && config.epoch() == position.epoch()
+          && config.epoch() == epoch
           && config.vouchesFor(Objects.requireNonNull(copy.member()))
-          && holder.storage().log().durableSequence() < position.sequence()) {
-        group.machines.broken("T12: %s has not fsynced %s".formatted(copy, position), null);
+          && holder.storage().log().durableSequence() < sequence) {
+        group.machines.broken("T12, M2: %s has not fsynced %s".formatted(copy, sequence), null);
       }
     }
   }

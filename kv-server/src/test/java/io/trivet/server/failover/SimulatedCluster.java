@@ -295,6 +295,12 @@ final class SimulatedCluster {
     return made;
   }
 
+  /// Lets a test split the only shard within a chapter of its own.
+  SimSplits watchSplits() {
+    splits = new SimSplits(this, _ -> {});
+    return splits;
+  }
+
   /// Runs a history in which members are moved and converted during the faults.
   ///
   /// @return how many members and copies were deleted
