@@ -12,6 +12,7 @@ import io.trivet.cli.export.Export;
 import io.trivet.cli.group.Group;
 import io.trivet.cli.importing.Import;
 import io.trivet.cli.log.Log;
+import io.trivet.cli.mirror.Mirror;
 import io.trivet.cli.node.ExitStatus;
 import io.trivet.storage.disk.FileFailure;
 import java.io.IOException;
@@ -53,6 +54,7 @@ public final class Main {
           Restore.class,
           Import.class,
           Export.class,
+          Mirror.class,
           Bench.class,
           Log.class,
           Completion.class,

@@ -62,8 +62,19 @@ final class GrammarTest {
           Map.entry("group status", "[ADDRESS]"),
           Map.entry("group upgrade-check", "[ADDRESS]"),
           Map.entry("import", "DIR/in.aof --work-dir DIR [--to ADDRESS]"),
+          Map.entry("mirror status", "[ADDRESS]"),
           Map.entry("restore", "DIR [--into ADDRESS]"),
           Map.entry("verify", "[ADDRESS]"));
+
+  /// These connect to two sites, each with its own login.
+  private static final Set<String> LINKING =
+      Set.of(
+          "mirror create",
+          "mirror failover",
+          "mirror remove",
+          "mirror reseed",
+          "mirror run",
+          "mirror verify");
 
   /// These act on the processes of a directory, so an address would mean nothing.
   private static final Set<String> LOCAL =
@@ -97,6 +108,7 @@ final class GrammarTest {
           "import",
           "log show",
           "man-page",
+          "mirror run",
           "restore",
           "server");
 
@@ -118,10 +130,23 @@ final class GrammarTest {
 
     assertThat(flags.keySet())
         .containsExactlyInAnyOrderElementsOf(
-            Stream.of(REMOTE.keySet(), LOCAL, OFFLINE).flatMap(Set::stream).toList());
+            Stream.of(REMOTE.keySet(), LINKING, LOCAL, OFFLINE).flatMap(Set::stream).toList());
     flags.forEach((name, own) -> {
       if (OFFLINE.contains(name)) {
         assertThat(own).as(name).doesNotContain("--user", "--host");
+      } else if (LINKING.contains(name)) {
+        assertThat(own)
+            .as(name)
+            .contains(
+                "--from",
+                "--to",
+                "--source-password-file",
+                "--source-cacert",
+                "-a",
+                "--user",
+                "--password-file",
+                "--tls",
+                "--cacert");
       } else {
         assertThat(own)
             .as(name)

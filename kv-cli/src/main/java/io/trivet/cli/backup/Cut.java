@@ -6,6 +6,7 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.repository.LiveShard;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// before it began, on whichever shard (ADR-0031).
 ///
 /// The primaries keep their copies until it is closed. If one loses its role, reading fails.
-public final class Cut implements AutoCloseable {
+public final class Cut implements Closeable {
   /// What is told while a primary has not got to the digests.
   static final String WAITING =
       "waiting for digests: a primary is busy with them, or with a VERIFY";
@@ -75,7 +76,7 @@ public final class Cut implements AutoCloseable {
   }
 
   /// No frame in it is younger.
-  long timeMs() {
+  public long timeMs() {
     return shards.stream().mapToLong(LiveShard::timeMs).max().orElseThrow();
   }
 

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,16 @@ public final class Origin {
   String name() {
     byte[] bytes = Objects.requireNonNull(identity).getBytes(StandardCharsets.UTF_8);
     return Chunk.of(bytes).sha256().substring(0, 8);
+  }
+
+  /// The primary of each shard now, without waiting for an election.
+  public SortedMap<Integer, ClientPort> primaries() throws IOException {
+    return askInTurn().ports();
+  }
+
+  /// Takes a backup point, which the caller must close. Nothing is retried.
+  public Cut cut() throws IOException {
+    return Cut.take(awaitPrimaries(), new Pace(0, clock), null);
   }
 
   /// Takes a cut, and reads it at full speed.

@@ -98,6 +98,8 @@ final class PictureJson {
     put(json, "diskFreeBytes", view.field("trivet_disk_free_bytes"));
     put(json, "diskBytes", view.field("trivet_disk_size_bytes"));
     put(json, "lastBackupSeconds", view.field("trivet_backup_last_time"));
+    put(json, "linkLagMs", view.field("trivet_mirror_lag_ms"));
+    put(json, "brokenLinks", view.field("trivet_mirror_broken_links"));
     json.put("isPersistent", !view.field("aof_enabled").equals("0"));
     json.put("isArchiveFailing", view.field("trivet_archive_status").equals("err"));
     if (view.equals(part.primary())) {

@@ -57,6 +57,7 @@ record Checkup(
             SettingChecks.of(nodes),
             PeerPortChecks.of(nodes, view),
             BackupChecks.of(nodes, nowSeconds),
+            MirrorChecks.of(nodes),
             BackupChecks.ofFailures(nodes, view))
         .flatMap(List::stream)
         .distinct()

@@ -35,6 +35,7 @@ final class SettingChecks {
                   "disk-reserve-size",
                   "backup-every",
                   "backup-key-file",
+                  "mirror-keep-size",
                   "zone",
                   "replica-priority",
                   "cluster-replica-no-failover"))

@@ -19,11 +19,11 @@ import java.util.concurrent.atomic.AtomicLong;
 /// it is held, so that the end, too, can be cut off and done again.
 ///
 /// Threads: one.
-final class ExpiryHold {
+public final class ExpiryHold {
   /// In the year 3084. Times from 2109 on need no holding.
-  private static final long SHIFT_MS = 1L << 45;
+  public static final long SHIFT_MS = 1L << 45;
 
-  static final long HELD_BELOW_MS = 1L << 42;
+  public static final long HELD_BELOW_MS = 1L << 42;
 
   private final boolean isOn;
   private boolean holdsKeys;
@@ -78,8 +78,13 @@ final class ExpiryHold {
     if (!isOn) {
       return timeMs;
     }
+    postponed += isHeld(timeMs) ? 1 : 0;
+    return hold(timeMs);
+  }
+
+  /// The time that stands for a deadline while it is held.
+  public static long hold(long timeMs) {
     if (isHeld(timeMs)) {
-      postponed++;
       return SHIFT_MS + HELD_BELOW_MS; // else the end would take a thousand years off it
     }
     return timeMs < HELD_BELOW_MS ? SHIFT_MS + Math.max(1, timeMs) : timeMs;

@@ -2,23 +2,17 @@ package io.trivet.cli.importing;
 
 import io.trivet.cli.node.Login;
 import io.trivet.cli.node.ServerUrl;
-import io.trivet.cli.resp.Tls;
-import io.trivet.storage.value.Bytes;
+import io.trivet.cli.node.SourceLoginOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options for a source that runs.
 final class LiveOptions {
-  private static final String PASSWORD_VARIABLE = "KV_SOURCE_AUTH";
-
-  /// What is told where the source asks for a password and none was given.
-  static final String PASSWORD_MISSING =
-      "a password is required. Pass --source-password-file, or set " + PASSWORD_VARIABLE;
-
   @Option(
       names = "--cut-over",
       description =
@@ -47,27 +41,7 @@ final class LiveOptions {
               + " that refuses PSYNC.")
   private boolean scans;
 
-  @Option(
-      names = "--source-password-file",
-      paramLabel = "FILE",
-      description =
-          "File whose first line is the source's password (default: $" + PASSWORD_VARIABLE + ").")
-  private @Nullable Path passwordFile;
-
-  @Option(names = "--source-cacert", paramLabel = "FILE", description = "--cacert for the source.")
-  private @Nullable Path authorities;
-
-  @Option(names = "--source-cert", paramLabel = "FILE", description = "--cert for the source.")
-  private @Nullable Path certificate;
-
-  @Option(names = "--source-key", paramLabel = "FILE", description = "--key for the source.")
-  private @Nullable Path key;
-
-  @Option(
-      names = "--source-key-pass-file",
-      paramLabel = "FILE",
-      description = "--key-pass-file for the source.")
-  private @Nullable Path keyPasswordFile;
+  @Mixin private SourceLoginOptions login = new SourceLoginOptions();
 
   /// The server that a source names; null if it names files.
   ///
@@ -80,22 +54,16 @@ final class LiveOptions {
       }
       return null;
     }
-    if (maxPauseMs < 1 || (key != null && certificate == null)) {
-      throw new IllegalArgumentException(
-          maxPauseMs < 1 ? "--max-pause must be at least 1" : "--source-key needs --source-cert");
+    if (maxPauseMs < 1) {
+      throw new IllegalArgumentException("--max-pause must be at least 1");
     }
+    login.check();
     return ServerUrl.parse(text);
   }
 
-  /// The login at the source, where its URL has none. The password of the target is never used.
+  /// See [SourceLoginOptions#login].
   Login login() throws IOException {
-    Bytes password =
-        passwordFile == null
-            ? Bytes.utf8(System.getenv().getOrDefault(PASSWORD_VARIABLE, ""))
-            : Login.ofFile(passwordFile).password();
-    boolean isSecure = authorities != null || certificate != null;
-    return new Login(password)
-        .over(isSecure ? Tls.of(authorities, certificate, key, keyPasswordFile) : null);
+    return login.login();
   }
 
   boolean scans() {

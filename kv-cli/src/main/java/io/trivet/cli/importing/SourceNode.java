@@ -6,6 +6,7 @@ import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.node.PasswordRefusedException;
 import io.trivet.cli.node.Polling;
+import io.trivet.cli.node.SourceLoginOptions;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
@@ -462,7 +463,7 @@ final class SourceNode implements Closeable {
     if (reply instanceof RespValue.Failure error) {
       throw failure(
           switch (error.code()) {
-            case "NOAUTH" -> LiveOptions.PASSWORD_MISSING;
+            case "NOAUTH" -> SourceLoginOptions.PASSWORD_MISSING;
             case "MOVED", "ASK" -> SLOTS_MOVED;
             default -> error.message();
           });

@@ -167,7 +167,7 @@ public final class Shards {
 
   /// To the primary of a shard, else to the node that was asked: the addresses that it names may be
   /// good only among the nodes.
-  RespClient connect(int shard) throws IOException {
+  public RespClient connect(int shard) throws IOException {
     for (Way way : ways.get(shard)) {
       try {
         if (Words.items(way.member().call(CONNECT_TIMEOUT_MS, "ROLE"))

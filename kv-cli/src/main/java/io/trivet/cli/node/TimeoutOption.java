@@ -71,6 +71,17 @@ public final class TimeoutOption {
     }
   }
 
+  /// Reads a time as the flag takes it.
+  ///
+  /// @throws IllegalArgumentException if the text is not a time
+  public static int parseSeconds(String text) {
+    try {
+      return new Reader().convert(text).seconds();
+    } catch (TypeConversionException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
   /// The given value, or else the default.
   public int seconds() {
     return limit.seconds();

@@ -24,6 +24,7 @@ export function figures(picture) {
     disk(picture),
     backup(picture),
     kind !== 'single' && replicationLag(shards),
+    mirrorLag(primaries),
   ];
 }
 
@@ -92,6 +93,12 @@ function backup({nodes, shards}) {
   return figure('Last backup', atSeconds ? age : isComplete ? el('b.warn', 'None') : 'Unknown',
     atSeconds > 0 && el('small', time(atSeconds * 1000)),
     copies.some((copy) => copy.isArchiveFailing) && el('small', el('b.warn', 'WAL archiving is failing')));
+}
+
+function mirrorLag(primaries) {
+  const linked = primaries.filter((copy) => copy.linkLagMs !== undefined);
+  return linked.length > 0 && figure('Mirror lag', lag(Math.max(...linked.map((copy) => copy.linkLagMs))),
+    linked.some((copy) => copy.brokenLinks > 0) && el('small', el('b.warn', 'a link is broken')));
 }
 
 function replicationLag(shards) {
