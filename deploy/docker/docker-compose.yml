@@ -130,6 +130,19 @@ services:
       # Not a node's data: a restore into it must fail, not vanish with the container.
       - {type: tmpfs, target: /data, read_only: true}
 
+  # The runner of a link, with COMPOSE_PROFILES=mirror and TRIVET_MIRROR in .env. docs/operate/mirrors.md
+  mirror:
+    <<: *tool
+    profiles: [mirror]
+    command: mirror run ${TRIVET_MIRROR:-} --scratch /data
+    environment:
+      <<: *addresses
+      KV_SOURCE_AUTH: ${TRIVET_MIRROR_FROM_PASSWORD-${TRIVET_PASSWORD:-}}
+      REDISCLI_AUTH: ${TRIVET_MIRROR_TO_PASSWORD-${TRIVET_PASSWORD:-}}
+    restart: unless-stopped
+    extra_hosts: ["host.docker.internal:host-gateway"]
+    volumes: ["mirror:/data"]
+
   # With --profile monitoring: docs/operate/monitoring.md
   prometheus:
     <<: *monitor
@@ -158,4 +171,5 @@ volumes:
   n3:
   n4:
   backups:
+  mirror:
   prometheus:

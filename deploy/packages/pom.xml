@@ -207,6 +207,11 @@
                 </data>
                 <data>
                   <type>file</type>
+                  <src>${systemd}/trivet-mirror@.service</src>
+                  <dst>/usr/lib/systemd/system/trivet-mirror@.service</dst>
+                </data>
+                <data>
+                  <type>file</type>
                   <src>${systemd}/sysusers.conf</src>
                   <dst>/usr/lib/sysusers.d/trivet.conf</dst>
                 </data>

@@ -464,6 +464,20 @@ tests:
       - {expr: *firing, eval_time: 130m, exp_samples: *backupFailing}
       - {expr: *firing, eval_time: 190m}
 
+  - name: a runner stops, and later its link breaks
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: 'trivet_mirror_lag_seconds{job="trivet", instance="n1", shard="1"}', values: 5+60x9}
+      - {series: 'trivet_mirror_broken_links{job="trivet", instance="n1", shard="1"}', values: 0x6 1x2}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 2m}
+      - expr: *firing
+        eval_time: 9m
+        exp_samples:
+          - {value: 1, labels: '{alertname="TrivetMirrorBehind", job="trivet"}'}
+          - {value: 1, labels: '{alertname="TrivetMirrorBroken", job="trivet"}'}
+
   - name: the store of the archive is away for shard 1, and for two minutes for shard 2
     interval: 1m
     input_series:

@@ -325,6 +325,22 @@ groups:
           summary: A scheduled backup or prune failed in the last two hours.
           description: The log of the primary, in a cluster that of shard 1, has the reason. docs/operate/backup-restore.md#back-up
 
+      - alert: TrivetMirrorBehind
+        expr: max by (job) (trivet_mirror_lag_seconds) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A mirror or change feed is {{ $value | humanizeDuration }} behind.
+          description: See kv mirror status and the runner's output. docs/operate/mirrors.md#lag-and-broken-links
+
+      - alert: TrivetMirrorBroken
+        expr: max by (job) (trivet_mirror_broken_links) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A mirror or change feed is broken, or its --fence-after refuses writes.
+          description: kv mirror status names the cause and the remedy. docs/operate/mirrors.md#lag-and-broken-links
+
       - alert: TrivetArchiveBehind
         expr: max by (job, shard) (trivet_archive_lag_seconds) > 60
         for: 5m

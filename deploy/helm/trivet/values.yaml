@@ -68,6 +68,17 @@ service:
   type: ClusterIP
   annotations: {}
 
+# A runner for each link that `kv mirror create` has made. This release's password applies to --to.
+# docs/operate/mirrors.md
+mirrors: {}
+#  dr:
+#    args: [--from=east.example:6379, --to=trivet:6379, --source-password-file=/secrets/link/password]
+#    existingSecret: east   # mounted at /secrets/link
+#    fromThisRelease: false   # true sends this release's password to --from as well
+#    env: []
+#    replicas: 2
+#    resources: {limits: {memory: 1Gi}}
+
 # Needs the Prometheus Operator.
 serviceMonitor:
   enabled: false
