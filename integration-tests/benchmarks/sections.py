@@ -13,6 +13,7 @@ import job_queues
 import large_collections
 import large_data
 import large_values
+import mirrors
 import pauses
 import replication
 import single_node
@@ -61,6 +62,7 @@ SECTIONS = {
     "disk-bytes": Entry(disk.disk_bytes, VALKEY),
     "import": Entry(data_tools.file_import, ("redis",)),
     "backup": Entry(data_tools.backup),
+    "mirrors": Entry(mirrors.mirrors, VALKEY),
     "applications": Entry(applications.applications, BOTH),
     "cache-aside": Entry(applications.cache_aside, VALKEY),
     "resident-memory": Entry(large_collections.resident_memory, VALKEY),
