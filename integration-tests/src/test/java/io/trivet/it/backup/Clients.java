@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /// Clients that repeat a request on threads of their own until they are closed.
-final class Clients implements AutoCloseable {
+public final class Clients implements AutoCloseable {
   private static final int COUNT = 6;
   private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
   @FunctionalInterface
-  interface Request {
+  public interface Request {
     WireReply send(Wire wire) throws IOException;
   }
 
@@ -25,7 +25,7 @@ final class Clients implements AutoCloseable {
   private volatile boolean isClosed;
 
   /// Returns when some requests have succeeded.
-  Clients(Request request, int... ports) {
+  public Clients(Request request, int... ports) {
     for (int i = 0; i < COUNT; i++) {
       int port = ports[i % ports.length];
       threads.add(Thread.ofPlatform().daemon().start(() -> run(request, port)));
@@ -33,7 +33,7 @@ final class Clients implements AutoCloseable {
     awaitMore();
   }
 
-  void awaitMore() {
+  public void awaitMore() {
     long wanted = acknowledged.get() + 100;
     Patience.until(() -> "more successful requests", () -> acknowledged.get() > wanted);
   }

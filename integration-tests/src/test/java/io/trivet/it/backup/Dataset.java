@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /// Writes keys of every type to each quarter of the slots and to several databases, and reads
 /// everything back as a client would.
-final class Dataset {
+public final class Dataset {
   /// Hash tags, one in each quarter of the slots.
   static final List<String> TAGS = List.of("b", "c", "d", "a");
 
@@ -27,7 +27,7 @@ final class Dataset {
   private Dataset() {}
 
   /// Adds, changes and deletes keys and function libraries, differently in each round.
-  static void change(Wire wire, int round) throws IOException {
+  public static void change(Wire wire, int round) throws IOException {
     List<List<String>> commands = new ArrayList<>();
     for (String database : DATABASES) {
       commands.add(List.of("SELECT", database));
@@ -100,7 +100,7 @@ final class Dataset {
 
   /// The libraries, and all keys except those of a [Ledger], each with its expiry and a hash of its
   /// value.
-  static SortedMap<String, String> read(Wire wire) throws IOException {
+  public static SortedMap<String, String> read(Wire wire) throws IOException {
     SortedMap<String, String> all = new TreeMap<>();
     for (String database : DATABASES) {
       wire.call("SELECT", database);

@@ -8,6 +8,7 @@ import io.trivet.cli.cluster.Cluster;
 import io.trivet.cli.doctor.Doctor;
 import io.trivet.cli.export.Export;
 import io.trivet.cli.importing.Import;
+import io.trivet.cli.mirror.Mirror;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -18,9 +19,9 @@ import picocli.CommandLine;
 /// without a process of its own.
 ///
 /// @param output all it printed
-record Tool(int exitCode, String output) {
+public record Tool(int exitCode, String output) {
 
-  static Tool backup(Object... words) {
+  public static Tool backup(Object... words) {
     return run(new Backup(), words);
   }
 
@@ -29,7 +30,7 @@ record Tool(int exitCode, String output) {
   }
 
   /// The page of `kv doctor`.
-  static String doctor(String address) {
+  public static String doctor(String address) {
     return run(new Doctor(), address).output();
   }
 
@@ -41,24 +42,32 @@ record Tool(int exitCode, String output) {
     return run(new Import(), words);
   }
 
-  static Tool restore(Object... words) {
+  public static Tool mirror(Object... words) {
+    return run(new Mirror(), words);
+  }
+
+  public static Tool restore(Object... words) {
     return run(new Restore(), words);
   }
 
   /// What it printed; it must have succeeded.
-  String success() {
+  public String success() {
     assertThat(exitCode).as(output).isZero();
     return output;
   }
 
   /// What it printed; it must have failed.
-  String failure() {
+  public String failure() {
     assertThat(exitCode).as(output).isEqualTo(1);
     return output;
   }
 
   private static Tool run(Object command, Object... words) {
-    StringWriter text = new StringWriter();
+    return runInto(new StringWriter(), command, words);
+  }
+
+  /// Runs any subcommand, whose output another thread may read meanwhile.
+  public static Tool runInto(StringWriter text, Object command, Object... words) {
     PrintWriter out = new PrintWriter(text, true);
     int exitCode =
         new CommandLine(command)

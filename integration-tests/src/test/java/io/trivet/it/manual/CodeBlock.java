@@ -33,6 +33,10 @@ public enum CodeBlock {
   POWER_STATUS("docs/runbooks/power-loss.md", "^kv cluster status"),
   POWER_JOURNAL("docs/runbooks/power-loss.md", "^journalctl"),
   POWER_RECOVER("docs/runbooks/power-loss.md", "^kv cluster recover"),
+  SITE_REPORT("docs/runbooks/lost-site.md", "--force$"),
+  SITE_PROMOTE("docs/runbooks/lost-site.md", "--accept-loss"),
+  SITE_RESEED("docs/runbooks/lost-site.md", "reseed"),
+  SITE_RETURN("docs/runbooks/lost-site.md", "failover dr --from"),
   DISK_FULL("docs/runbooks/disk-full.md", "^kv doctor");
 
   static final Path ROOT = Path.of("").toAbsolutePath().getParent();

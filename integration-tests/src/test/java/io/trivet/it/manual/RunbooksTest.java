@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// The keys b, c and a are in the shards 1, 2 and 3, whose copies are on the nodes 1 and 2, 2 and
 /// 3, and 3 and 1. A full disk needs root, so `DiskFullRunbookIT` runs that runbook.
+/// `NodeMirrorTest` runs the one for a lost site.
 @Tag("servers")
 final class RunbooksTest {
   @AutoClose private static final PortLease LEASE = PortLease.block();
@@ -43,7 +44,8 @@ final class RunbooksTest {
   private static final String VALUES = "1\n2\n3\n";
 
   @TempDir Path directory;
-  private final Set<CodeBlock> remaining = EnumSet.complementOf(EnumSet.of(CodeBlock.DISK_FULL));
+  private final Set<CodeBlock> remaining =
+      EnumSet.complementOf(EnumSet.range(CodeBlock.SITE_REPORT, CodeBlock.DISK_FULL));
   private final SoftAssertions softly = new SoftAssertions();
   private Terminal terminal;
 

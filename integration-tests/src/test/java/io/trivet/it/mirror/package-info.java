@@ -1,0 +1,5 @@
+/// `kv mirror` between real nodes, clusters and Redis servers.
+@NullMarked
+package io.trivet.it.mirror;
+
+import org.jspecify.annotations.NullMarked;
