@@ -130,25 +130,40 @@ final class RocksStore implements CheckpointStore {
   /// RocksDB never deletes a blob file without a footer, as a crash or a failed compaction leaves
   /// it. A file that was listed before a moment without any running job is not being written.
   private void deleteUnfinishedBlobFiles() {
+    try {
+      List<Path> files = blobFiles();
+      if (!files.isEmpty()
+          && !tombstones.isCompacting()
+          && database.getLongProperty("rocksdb.num-running-compactions") == 0
+          && database.getLongProperty("rocksdb.num-running-flushes") == 0) {
+        deleteUnfinished(files, Set.copyOf(names(database.getLiveFiles(false))));
+      }
+    } catch (IOException | RocksDBException e) {
+      warnOfUnfinished(e);
+    }
+  }
+
+  private List<Path> blobFiles() throws IOException {
     try (DirectoryStream<Path> listing =
         Files.newDirectoryStream(directory, "*" + BlobFile.SUFFIX)) {
       List<Path> files = new ArrayList<>();
       listing.forEach(files::add);
-      if (files.isEmpty()
-          || tombstones.isCompacting()
-          || database.getLongProperty("rocksdb.num-running-compactions") > 0
-          || database.getLongProperty("rocksdb.num-running-flushes") > 0) {
-        return;
-      }
-      Set<String> live = Set.copyOf(names(database.getLiveFiles(false)));
-      for (Path file : files) {
-        if (!live.contains(String.valueOf(file.getFileName())) && !BlobFile.hasFooter(file)) {
-          Files.deleteIfExists(file);
-        }
-      }
-    } catch (IOException | DirectoryIteratorException | RocksDBException e) {
-      LOG.warn("unfinished blob files may stay until the next start reason={}", e.toString());
+      return files;
+    } catch (DirectoryIteratorException e) {
+      throw new IOException(e);
     }
+  }
+
+  private static void deleteUnfinished(List<Path> files, Set<String> live) throws IOException {
+    for (Path file : files) {
+      if (!live.contains(String.valueOf(file.getFileName())) && !BlobFile.hasFooter(file)) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
+
+  private static void warnOfUnfinished(Exception cause) {
+    LOG.warn("unfinished blob files may stay until the next start reason={}", cause.toString());
   }
 
   /// [#requireSpellable(String, Charset)] in this process.
@@ -475,10 +490,8 @@ final class RocksStore implements CheckpointStore {
     tombstones.close();
     try {
       if (database.isOwningHandle()) {
-        database.cancelAllBackgroundWork(true);
-        deleteUnfinishedBlobFiles(); // the directory may become an image, whose files are checked
+        closeDatabase();
       }
-      database.closeE();
     } catch (RocksDBException e) {
       StoreException failure = failure(directory, "close", e);
       // RocksDB repeats the error that stopped its writes; the log has what it could not write.
@@ -490,6 +503,23 @@ final class RocksStore implements CheckpointStore {
       writes.close();
       reads.close();
       settings.close();
+    }
+  }
+
+  /// Closing takes queued compactions off the threads that all stores share, whereas
+  /// `cancelAllBackgroundWork` would wait for their turn.
+  private void closeDatabase() throws RocksDBException {
+    Set<String> live;
+    try {
+      live = Set.copyOf(names(database.getLiveFiles(false)));
+    } finally {
+      database.closeE();
+    }
+    try {
+      deleteUnfinished(
+          blobFiles(), live); // the directory may become an image, whose files are checked
+    } catch (IOException e) {
+      warnOfUnfinished(e);
     }
   }
 
