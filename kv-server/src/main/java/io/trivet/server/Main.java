@@ -35,6 +35,11 @@ public final class Main {
 
   private Main() {}
 
+  /// Whether a process whose work is over must not exit.
+  public static boolean mustIdleWhenFinished() {
+    return "yes".equals(System.getenv(IDLE_IF_REMOVED));
+  }
+
   /// Starts a node and returns when it has stopped. SIGTERM and SIGINT stop it and end the process
   /// with 0 if all went well; SIGHUP does nothing.
   ///
@@ -65,7 +70,7 @@ public final class Main {
       // Redis's words, for which Testcontainers and other tools wait.
       LoggerFactory.getLogger(Main.class).info("Ready to accept connections");
       server.awaitStop();
-      if (server.isRemoved() && "yes".equals(System.getenv(IDLE_IF_REMOVED))) {
+      if (server.isRemoved() && mustIdleWhenFinished()) {
         idle();
       }
       if (!server.isStoppedWell()) {

@@ -430,4 +430,104 @@ final class NodeMirrorTest {
       assertThat(redis.contents()).isEqualTo(a.contents());
     }
   }
+
+  @Test
+  void changeLargerThanTheQueryBufferArrivesOnce() throws IOException {
+    try (RedisProcess server =
+            RedisProcess.start(
+                Reference.REDIS,
+                folder,
+                "--client-query-buffer-limit",
+                "2mb",
+                "--maxmemory",
+                "6mb");
+        TestLink back = new TestLink("back", a.port(), server.port())) {
+      TestSite redis = new TestSite(server.port());
+      back.create("--prefix=p:").awaitState("following");
+      a.run("EVAL for\ti=1,9000\tdo\tredis.call('rpush','p:l',i..string.rep('x',1000))\tend 0");
+      back.awaitOutput("OOM");
+      assertThat(Long.parseLong(redis.ask("LLEN p:l"))).isBetween(1L, 8_999L);
+      assertThat(back.kv("failover", "--force", "--accept-loss").failure())
+          .contains("no complete copy");
+      back.awaitState("behind");
+      redis.run("CONFIG SET maxmemory 0");
+      a.fill("MSET", 4_000, "p:%01000d 1");
+      redis.await(back, "DBSIZE", "4002");
+      assertThat(redis.ask("LLEN p:l")).isEqualTo("9000");
+      assertThat(redis.ask("LINDEX p:l -1")).startsWith("9000x");
+
+      a.run("MULTI", "FLUSHDB", "SET p:new 1", "EXEC");
+      redis.await(back, "EXISTS p:new", "1");
+      assertThat(redis.ask("DBSIZE")).isEqualTo("2");
+    }
+  }
+
+  @Test
+  void swapKeepsTheOtherLinksOfARedis() throws IOException {
+    try (RedisProcess server = RedisProcess.start(Reference.REDIS, folder, "--save", "3600 1");
+        TestLink first = new TestLink("first", a.port(), server.port());
+        TestLink second = new TestLink("second", a.port(), server.port())) {
+      TestSite redis = new TestSite(server.port());
+      redis.run("ACL SETUSER default reset on nopass ~* +@all");
+      first.create("--db=0", "--db=1").awaitState("following");
+      second.create("--db=2").awaitState("following");
+      a.run("SELECT 1", "SET swapped 1", "SWAPDB 0 1");
+      redis.await(first, "EXISTS swapped", "1");
+      a.run("SELECT 2", "SET later 1");
+
+      second.kv("failover").success();
+
+      assertThat(redis.ask("SELECT 2", "GET later")).isEqualTo("1");
+      assertThat(redis.ask("SELECT 1", "DBSIZE")).isEqualTo("0");
+      assertThat(redis.ask("INFO persistence")).containsPattern("rdb_saves:[1-9]");
+    }
+  }
+
+  @Test
+  void feedRepeatsWhatARedisHasLostUnderNewIds() throws IOException {
+    try (RedisProcess server = RedisProcess.start(Reference.REDIS, folder);
+        TestLink feed = new TestLink("feed", a.port(), server.port());
+        Wire consumer = Wire.connect(server.port())) {
+      TestSite redis = new TestSite(server.port());
+      String bookmark = "{changes}:trivet-link-bookmark";
+      feed.create("--stream=changes").awaitState("following");
+      redis.run(
+          "MULTI", "COPY changes changes DB 1", "COPY %s %<s DB 1".formatted(bookmark), "EXEC");
+      a.run("SET lost 1");
+      redis.await(feed, "XLEN changes", "2");
+      String seen =
+          consumer
+              .call("XRANGE", "changes", "-", "+")
+              .children()
+              .getLast()
+              .children()
+              .getFirst()
+              .text();
+
+      redis.run("SWAPDB 0 1");
+
+      redis.await(feed, "XLEN changes", "2");
+      WireReply again = consumer.call("XRANGE", "changes", "(" + seen, "+").children().getFirst();
+      assertThat(again.children().getFirst().text()).endsWith("-2");
+      assertThat(fields(again)).contains("key lost op set");
+    }
+  }
+
+  @Test
+  void siteWhoseLinkIsRemovedWritesNothingWhileIdle() throws Exception {
+    link.create().awaitState("following").kv("remove").success();
+    List<String> before = List.of(walEnd(a), walEnd(b));
+
+    Thread.sleep(2_500); // two heartbeats of the runner, which is still there
+
+    assertThat(List.of(walEnd(a), walEnd(b))).isEqualTo(before);
+  }
+
+  private static String walEnd(TestSite site) throws IOException {
+    return site.ask("INFO replication")
+        .lines()
+        .filter(line -> line.startsWith("master_repl_offset:"))
+        .findAny()
+        .orElseThrow();
+  }
 }

@@ -317,8 +317,8 @@ public final class TargetWriter implements Closeable {
   ///
   /// @throws IOException if it is one
   public static RespValue expectSuccess(RespValue reply) throws IOException {
-    if (reply instanceof RespValue.Failure(String message)) {
-      throw new IOException("the target answers: " + message);
+    if (reply instanceof RespValue.Failure error) {
+      throw new ErrorReplyException("the target answers: " + error.message(), error);
     }
     return reply;
   }

@@ -1,5 +1,6 @@
 package io.trivet.cli.mirror;
 
+import io.trivet.cli.ingest.ErrorReplyException;
 import io.trivet.cli.mirror.commands.CommandTarget;
 import io.trivet.cli.node.TimeoutOption;
 import io.trivet.server.link.BrokenLinkException;
@@ -49,7 +50,7 @@ final class LinkAttempt implements Closeable {
       } catch (IOException e) {
         boolean isBroken = e instanceof BrokenLinkException;
         if ((isBroken && previous instanceof BrokenLinkException)
-            || String.valueOf(e.getMessage()).contains("NOPERM")
+            || (e instanceof ErrorReplyException reply && reply.isDenied())
             || System.nanoTime() - startNs > TimeUnit.SECONDS.toNanos(timeout.seconds())) {
           throw e;
         }

@@ -1,6 +1,7 @@
 package io.trivet.cli.mirror;
 
 import io.trivet.server.link.BrokenLinkException;
+import io.trivet.server.link.LinkChangedException;
 import io.trivet.server.link.LinkReport;
 import io.trivet.server.link.LinkRole;
 import io.trivet.server.link.LinkState;
@@ -86,11 +87,11 @@ final class LinkRunner {
       recordProblem(String.valueOf(e.getMessage()));
       return BROKEN_RETRY_MS + seedRetryMs;
     } catch (IOException e) {
-      String cause = FileFailure.text(e);
+
       tell(
-          cause.contains("another runner or command has changed")
+          e instanceof LinkChangedException
               ? "reconnecting: a command, a runner or a split has changed the link"
-              : "waiting: " + cause);
+              : "waiting: " + FileFailure.text(e));
       retryMs = Math.min(MAX_RETRY_MS, retryMs + POLL_MS / 2);
       return retryMs + seedRetryMs;
     } finally {

@@ -2,6 +2,7 @@ package io.trivet.cli.mirror;
 
 import io.trivet.cli.backup.Scratch;
 import io.trivet.cli.backup.ScratchOptions;
+import io.trivet.server.Main;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -26,8 +27,7 @@ final class MirrorRun implements Callable<Integer> {
       new LinkRunner(options.name(), options.from(), options.to(), directory.path(), options::tell)
           .run();
     }
-    // A container's restart policy would start a finished runner again for ever.
-    if ("yes".equals(System.getenv("KV_IDLE_IF_REMOVED"))) {
+    if (Main.mustIdleWhenFinished()) {
       options.tell("this runner has finished and stays idle; remove its container");
       LinkAttempt.sleep(Long.MAX_VALUE);
     }

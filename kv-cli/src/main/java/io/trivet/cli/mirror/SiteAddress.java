@@ -2,6 +2,7 @@ package io.trivet.cli.mirror;
 
 import io.trivet.cli.backup.Origin;
 import io.trivet.cli.bench.process.InfoFields;
+import io.trivet.cli.ingest.ErrorReplyException;
 import io.trivet.cli.ingest.Shards;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.SideBySide;
@@ -64,10 +65,11 @@ final class SiteAddress {
       try (RespClient client = port.connect(PROBE_TIMEOUT_MS)) {
         RespValue reply = client.call(command);
         if (reply instanceof RespValue.Failure error) {
-          throw new IOException(
+          throw new ErrorReplyException(
               port.address()
                   + ": "
-                  + (error.code().equals("NOAUTH") ? passwordHint : error.message()));
+                  + (error.code().equals("NOAUTH") ? passwordHint : error.message()),
+              error);
         }
         return reply;
       }

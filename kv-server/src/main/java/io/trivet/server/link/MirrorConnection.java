@@ -26,6 +26,9 @@ public interface MirrorConnection extends Closeable {
 
   /// The exception for an error reply of a primary.
   static IOException failure(String primary, String error) {
+    if (error.startsWith(LinkChangedException.CODE)) {
+      return new LinkChangedException(primary + " answers: " + error);
+    }
     return error.startsWith(BrokenLinkException.CODE)
         ? new BrokenLinkException(
             primary + ":" + error.substring(BrokenLinkException.CODE.length()))

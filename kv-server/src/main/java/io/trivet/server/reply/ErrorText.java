@@ -648,7 +648,7 @@ public enum ErrorText {
   LINK_NO_DATABASE("LINKBROKEN the target has no database %d. Raise the directive databases there"),
   LINK_BUSY("TRYAGAIN the link must wait: %s"),
   LINK_CHANGED(
-      "TRYAGAIN another runner or command has changed the link, or the shard's slots have changed"),
+      "LINKCHANGED another runner or command has changed the link, or the shard's slots have changed"),
   LINK_NOT_PRIMARY("TRYAGAIN this member is not a serving primary"),
   LINK_IN_DOUBT("INDOUBT the primary's epoch ended during the link's request"),
   LINK_MALFORMED("ERR invalid MIRROR request. Use kv mirror of the same release"),

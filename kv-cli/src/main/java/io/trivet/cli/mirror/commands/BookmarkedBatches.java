@@ -6,6 +6,7 @@ import io.trivet.cli.resp.CommandEncoder;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.server.link.BrokenLinkException;
+import io.trivet.server.link.LinkChangedException;
 import io.trivet.server.link.LinkDefinition;
 import io.trivet.server.link.LinkRole;
 import io.trivet.server.link.LinkState;
@@ -100,6 +101,11 @@ final class BookmarkedBatches implements Closeable {
     return batchBytes == 0;
   }
 
+  /// The size of the current batch, as Redis counts it.
+  long bytes() {
+    return batchBytes;
+  }
+
   boolean isFull() {
     return batchBytes >= FULL_BYTES;
   }
@@ -137,7 +143,7 @@ final class BookmarkedBatches implements Closeable {
         receiveWatch()
             .equals(exists(sent) ? new RespValue.Bulk(sent.encode()) : RespValue.Null.NULL);
     if (!isOwn || !(result instanceof RespValue.Array)) {
-      throw new IOException("another runner or command has changed the link's bookmark");
+      throw new LinkChangedException("another runner or command has changed the link's bookmark");
     }
     stored = sent;
     inFlight = null;

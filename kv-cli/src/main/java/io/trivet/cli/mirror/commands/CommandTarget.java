@@ -16,6 +16,9 @@ import java.util.random.RandomGenerator;
 /// it.
 public abstract sealed class CommandTarget implements LinkTarget permits RedisTarget, FeedTarget {
 
+  /// A Redis may lose its newest writes in a restart or failover.
+  static final long REDIS_ROLLBACK_WINDOW_MS = 60_000;
+
   /// Opens connections to the target.
   @FunctionalInterface
   public interface Connector {
@@ -24,6 +27,7 @@ public abstract sealed class CommandTarget implements LinkTarget permits RedisTa
 
   final Connector connector;
   final BookmarkedBatches batches;
+  final ChangeProgress progress = new ChangeProgress();
   private final String name;
   private final RandomGenerator tokens = new SecureRandom();
 
@@ -71,8 +75,14 @@ public abstract sealed class CommandTarget implements LinkTarget permits RedisTa
 
   @Override
   public Change.Restart resolve() throws IOException {
+    progress.resume(batches.stored().partial());
     return new Change.Restart(
-        batches.stored().link().inbound().position(), batches.stored().partialShard());
+        batches.stored().link().inbound().position(), batches.stored().partial().shard());
+  }
+
+  @Override
+  public boolean hasPartialChange() {
+    return batches.stored().partial().shard() != 0;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.trivet.cli.mirror.commands;
 
+import io.trivet.cli.bench.process.InfoFields;
 import io.trivet.cli.ingest.TargetWriter;
 import io.trivet.cli.ingest.Words;
 import io.trivet.cli.resp.RespClient;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A stream as a target: each [KeyOperation] becomes one entry.
 ///
-/// IDs are `SERIES-N`. N counts from 1, and each seed begins a higher series. A large change takes
-/// several batches; the bookmark then says how many of its entries a new runner must skip.
+/// IDs are `SERIES-N`. N counts from 1 after each seed. Each connection begins a higher series, so
+/// no ID is used again if the target has lost entries.
 final class FeedTarget extends CommandTarget {
   private static final List<Bytes> FIELDS = Words.of("txn", "last", "time", "db", "key", "op");
   private static final Bytes XADD = Bytes.utf8("XADD");
@@ -34,13 +35,11 @@ final class FeedTarget extends CommandTarget {
       new EffectCommands(LongUnaryOperator.identity(), this::next);
   private Set<Bytes> feedStreams;
   private StreamId lastEntry = StreamId.MIN;
-  private int partialShard;
+  private boolean isRedis;
 
-  /// How many entries of the current change the stream has or will have, and how many were
-  /// translated.
+  /// How many entries of the current change the stream has or will have.
   private long written;
 
-  private long translated;
   private Change change = new Change(0, List.of(), null);
 
   /// Held back until it is known whether it ends its change.
@@ -65,16 +64,19 @@ final class FeedTarget extends CommandTarget {
   @Override
   public Change.Restart resolve() throws IOException {
     lastEntry = batches.stored().lastEntry();
-    partialShard = batches.stored().partialShard();
-    written = batches.stored().partialEntries();
-    if (lastEntry.equals(StreamId.MIN)) {
-      beginSeries();
-    }
+    written = batches.stored().partial().entries();
+    beginSeries(lastEntry.sequence());
     return super.resolve();
   }
 
-  private void beginSeries() throws IOException {
+  @Override
+  public long rollbackWindowMs() {
+    return isRedis ? REDIS_ROLLBACK_WINDOW_MS : 0;
+  }
+
+  private void beginSeries(long lastNumber) throws IOException {
     try (RespClient client = connector.connect()) {
+      isRedis = !InfoFields.ask(client).fields().containsKey("trivet_version");
       List<RespValue> newest =
           Words.items(client.call(Words.of("XREVRANGE", feed.stream(), "+", "-", "COUNT", 1)));
       long usedMs =
@@ -82,7 +84,10 @@ final class FeedTarget extends CommandTarget {
               ? 0
               : Long.parseUnsignedLong(
                   Words.items(newest.getFirst()).getFirst().text().split("-", -1)[0]);
-      lastEntry = new StreamId(Math.max(System.currentTimeMillis(), usedMs + 1), 0);
+      lastEntry =
+          new StreamId(
+              Math.max(System.currentTimeMillis(), Math.max(usedMs, lastEntry.ms()) + 1),
+              lastNumber);
     }
   }
 
@@ -94,7 +99,7 @@ final class FeedTarget extends CommandTarget {
 
   @Override
   public void clear() throws IOException {
-    beginSeries();
+    beginSeries(0);
     change = new Change(lastEntry.ms(), List.of(), null);
     next(new KeyOperation(0, Bytes.EMPTY, "reset", List.of()));
     endChange();
@@ -125,7 +130,6 @@ final class FeedTarget extends CommandTarget {
       if (!(edit instanceof Edit.OfKey each
           && each.database() == 0
           && (LinkBookmark.isKey(each.key())
-              || feedStreams.contains(each.key())
               || (!bookmarks.isEmpty()
                   && bookmarks.contains(LinkBookmark.keyOfStream(each.key())))))) {
         commands.translate(edit);
@@ -135,10 +139,14 @@ final class FeedTarget extends CommandTarget {
   }
 
   private void next(KeyOperation operation) throws IOException {
+    // The streams can differ when the change is read again, so their operations are counted too.
+    if (!progress.next() || (operation.database() == 0 && feedStreams.contains(operation.key()))) {
+      return;
+    }
     writePending(false);
     Change.Restart restart = change.restart();
     if (restart != null && written > 0 && batches.isFull()) {
-      partialShard = restart.shard();
+      progress.divide(restart);
       commit(restart.position());
     }
     pending = operation;
@@ -146,15 +154,14 @@ final class FeedTarget extends CommandTarget {
 
   private void endChange() throws IOException {
     writePending(true);
-    partialShard = 0;
+    progress.endChange();
     written = 0;
-    translated = 0;
   }
 
   private void writePending(boolean isLast) throws IOException {
     KeyOperation operation = pending;
     pending = null;
-    if (operation == null || translated++ < written) {
+    if (operation == null) {
       return;
     }
     lastEntry = new StreamId(lastEntry.ms(), lastEntry.sequence() + 1);
@@ -184,6 +191,7 @@ final class FeedTarget extends CommandTarget {
       batches.add(0, Words.of("XTRIM", feed.stream(), "MAXLEN", "~", feed.maxLength(), "LIMIT", 0));
     }
     batches.commit(
-        new LinkBookmark(batches.latest().nextBatch(position), lastEntry, partialShard, written));
+        new LinkBookmark(
+            batches.latest().nextBatch(position), lastEntry, progress.toStore(written)));
   }
 }

@@ -17,11 +17,16 @@ import java.nio.charset.StandardCharsets;
 /// [MirrorFields].
 ///
 /// @param lastEntry of a feed
-/// @param partialShard if a feed has only the first entries of the next change, the shard of that
-///   change; otherwise 0
-/// @param partialEntries how many entries those are
-record LinkBookmark(LinkRecord link, StreamId lastEntry, int partialShard, long partialEntries) {
-  private static final Bytes SUFFIX = Bytes.utf8(":trivet-link-bookmark");
+record LinkBookmark(LinkRecord link, StreamId lastEntry, Partial partial) {
+  static final Bytes SUFFIX = Bytes.utf8(":trivet-link-bookmark");
+
+  /// How much of the next change the target has.
+  ///
+  /// @param shard of that change; 0 if the target has none of it
+  /// @param entries how many of those operations a feed has not omitted
+  record Partial(int shard, long operations, long entries) {
+    static final Partial NONE = new Partial(0, 0, 0);
+  }
 
   /// The key. That of a feed is in the stream's slot, unless the stream's key has braces but no
   /// hash tag.
@@ -48,14 +53,16 @@ record LinkBookmark(LinkRecord link, StreamId lastEntry, int partialShard, long 
   /// Reads a reply to GET.
   static LinkBookmark of(String name, RespValue reply) throws IOException {
     if (!(TargetWriter.expectSuccess(reply) instanceof RespValue.Bulk(Bytes stored))) {
-      return new LinkBookmark(LinkRecord.none(name), StreamId.MIN, 0, 0);
+      return new LinkBookmark(LinkRecord.none(name), StreamId.MIN, Partial.NONE);
     }
     LinkBookmark found =
         MirrorFields.decode(
             stored,
             in ->
                 new LinkBookmark(
-                    LinkRecord.read(in), new StreamId(in.i64(), in.i64()), in.u32(), in.u64()));
+                    LinkRecord.read(in),
+                    new StreamId(in.i64(), in.i64()),
+                    new Partial(in.u32(), in.u64(), in.u64())));
     if (!found.link.state().name().equals(name)) {
       throw new BrokenLinkException("the stream belongs to the link " + found.link.state().name());
     }
@@ -65,7 +72,8 @@ record LinkBookmark(LinkRecord link, StreamId lastEntry, int partialShard, long 
   Bytes encode() {
     return MirrorFields.encode(out -> {
       link.write(out);
-      out.u64(lastEntry.ms()).u64(lastEntry.sequence()).u32(partialShard).u64(partialEntries);
+      out.u64(lastEntry.ms()).u64(lastEntry.sequence());
+      out.u32(partial.shard).u64(partial.operations).u64(partial.entries);
     });
   }
 
@@ -74,8 +82,8 @@ record LinkBookmark(LinkRecord link, StreamId lastEntry, int partialShard, long 
     boolean startsAgain =
         state.epoch().id() != link.state().epoch().id() && state.epoch().predecessor() == 0;
     return startsAgain
-        ? new LinkBookmark(link.updated(state, token), StreamId.MIN, 0, 0)
-        : new LinkBookmark(link.updated(state, token), lastEntry, partialShard, partialEntries);
+        ? new LinkBookmark(link.updated(state, token), StreamId.MIN, Partial.NONE)
+        : new LinkBookmark(link.updated(state, token), lastEntry, partial);
   }
 
   /// The record after one more batch.

@@ -11,7 +11,9 @@ import io.trivet.storage.snapshot.Visitor;
 import io.trivet.storage.value.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /// Walks the keys of a Redis, on a connection of its own.
@@ -73,6 +75,22 @@ record RedisKeys(RespClient client) implements Closeable {
               .filter(key -> scope.contains(database, key) && !LinkBookmark.isKey(key))
               .toList());
     } while (!cursor.equals(END) && continues.getAsBoolean());
+  }
+
+  /// The keys of all links' bookmarks.
+  Set<Bytes> bookmarks() throws IOException {
+    TargetWriter.expectSuccess(client.call(Words.of("SELECT", 0)));
+    Set<Bytes> found = new HashSet<>();
+    Bytes cursor = END;
+    do {
+      RespValue page =
+          client.call(
+              Words.of(
+                  "SCAN", cursor, "MATCH", "*" + LinkBookmark.SUFFIX, "COUNT", 10 * PAGE_KEYS));
+      cursor = Words.strings(page).getFirst();
+      found.addAll(Words.strings(Words.items(page).getLast()));
+    } while (!cursor.equals(END));
+    return found;
   }
 
   /// Whether the server has any key or library of a scope.

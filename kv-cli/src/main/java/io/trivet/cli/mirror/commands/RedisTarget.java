@@ -20,22 +20,29 @@ import io.trivet.storage.value.StreamId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// A Redis or Valkey as a target. All deadlines are postponed until it becomes the owner, because a
 /// key must not expire while its extension is in flight (M7).
 final class RedisTarget extends CommandTarget {
-  private static final long ROLLBACK_WINDOW_MS = 60_000;
+  private static final long DEFAULT_QUERY_BUFFER_BYTES = 1L << 30;
   private static final int SAVE_ATTEMPTS = 100;
   private static final long SAVE_RETRY_NS = 100_000_000;
 
   private final BatchEdits edits = new BatchEdits();
   private final RedisCommands redisCommands = new RedisCommands(this::addCommand);
-  private final EffectCommands commands = new EffectCommands(ExpiryHold::hold, redisCommands::add);
+  private final EffectCommands commands = new EffectCommands(ExpiryHold::hold, this::addOperation);
   private final KeyScope definedScope;
   private int highestDatabase;
   private boolean hasScanned;
+  private long maxBatchBytes = DEFAULT_QUERY_BUFFER_BYTES / 2;
+  private Change.@Nullable Restart restart;
+
+  /// Whether the target lacked any operation of the current edit.
+  private boolean isEditNew;
 
   RedisTarget(String name, Connector connector, LinkDefinition definition) throws IOException {
     super(name, connector, definition);
@@ -55,6 +62,24 @@ final class RedisTarget extends CommandTarget {
       throw new BrokenLinkException(
           name() + " may evict keys. Set its maxmemory-policy to noeviction until the failover");
     }
+  }
+
+  /// Redis disconnects a client whose queued commands exceed the limit.
+  @Override
+  public Change.Restart resolve() throws IOException {
+    try (RespClient client = connector.connect()) {
+      String limit = setting(client, "client-query-buffer-limit");
+      maxBatchBytes = (limit.isEmpty() ? DEFAULT_QUERY_BUFFER_BYTES : Long.parseLong(limit)) / 2;
+    }
+    return super.resolve();
+  }
+
+  /// Empty if the server refuses CONFIG, as a managed one may.
+  private static String setting(RespClient client, String name) throws IOException {
+    return client.call("CONFIG", "GET", name) instanceof RespValue.Array(List<RespValue> found)
+            && !found.isEmpty()
+        ? found.getLast().text()
+        : "";
   }
 
   @Override
@@ -78,29 +103,83 @@ final class RedisTarget extends CommandTarget {
     if (scope().isAll()) {
       add(Edit.Effect.delete(Edit.LIBRARIES, Libraries.KEY));
     }
+    progress.endChange();
   }
 
   @Override
   public void add(Change change) throws IOException {
+    restart = change.restart();
     for (Edit edit : EffectCommands.keepingLists(change.edits())) {
       add(edit);
     }
     redisCommands.finish();
+    progress.endChange();
   }
 
   private void add(Edit edit) throws IOException {
-    if (edit instanceof Edit.Swap swap) {
-      requireDatabase(swap.other());
-      batches.add(0, Words.of("DEL", batches.key()));
-    } else if (edit instanceof Edit.Copy copy) {
+    isEditNew = false;
+    if (edit instanceof Edit.Copy copy) {
       requireDatabase(copy.database());
     }
-    if (edit instanceof Edit.Flush flush && !(flush.isWhole() && mayFlush(flush.database()))) {
+    if (edit instanceof Edit.Swap swap) {
+      swap(swap);
+    } else if (edit instanceof Edit.Flush flush
+        && !(flush.isWhole() && mayFlush(flush.database()))) {
       deleteKeys(flush);
     } else if (!(edit instanceof Edit.OfKey each && each.key().equals(batches.key()))) {
       commands.translate(edit);
     }
-    edits.add(edit);
+    if (isEditNew) {
+      edits.add(edit);
+    }
+  }
+
+  private void addOperation(KeyOperation operation) throws IOException {
+    if (beginOperation()) {
+      redisCommands.add(operation);
+    }
+  }
+
+  /// Returns false if the target has the operation already.
+  private boolean beginOperation() throws IOException {
+    if (!progress.next()) {
+      return false;
+    }
+    isEditNew = true;
+    divideIfTooLarge();
+    return true;
+  }
+
+  private boolean isTooLarge() {
+    return restart != null && batches.bytes() >= maxBatchBytes;
+  }
+
+  private boolean divideIfTooLarge() throws IOException {
+    Change.Restart change = restart;
+    if (change == null || !isTooLarge()) {
+      return false;
+    }
+    redisCommands.finish();
+    progress.divide(change);
+    commit(change.position());
+    return true;
+  }
+
+  /// All bookmarks stay in database 0.
+  private void swap(Edit.Swap swap) throws IOException {
+    if (!beginOperation()) {
+      return;
+    }
+    int higher = Math.max(swap.one(), swap.other());
+    requireDatabase(higher);
+    redisCommands.add(new KeyOperation(swap.one(), Bytes.EMPTY, "swapdb", Words.of(swap.other())));
+    if (Math.min(swap.one(), swap.other()) == 0 && higher > 0) {
+      try (RedisKeys redis = new RedisKeys(connector.connect())) {
+        for (Bytes bookmark : scope().isAll() ? Set.of(batches.key()) : redis.bookmarks()) {
+          addCommand(higher, Words.of("MOVE", bookmark, 0));
+        }
+      }
+    }
   }
 
   /// Database 0 may have the bookmarks of links with other scopes.
@@ -117,6 +196,15 @@ final class RedisTarget extends CommandTarget {
   }
 
   private void deleteKeys(Edit.Flush flush) throws IOException {
+    if (beginOperation()) {
+      redisCommands.finish();
+      do {
+        deleteKeysThatFit(flush);
+      } while (divideIfTooLarge());
+    }
+  }
+
+  private void deleteKeysThatFit(Edit.Flush flush) throws IOException {
     batches.await();
     hasScanned = true;
     try (RedisKeys redis = new RedisKeys(connector.connect())) {
@@ -126,7 +214,7 @@ final class RedisTarget extends CommandTarget {
               redis.scan(
                   database,
                   KeyScope.ALL,
-                  () -> true,
+                  () -> !isTooLarge(),
                   page -> {
                     for (Bytes key : page) {
                       sink.visit(key);
@@ -164,14 +252,15 @@ final class RedisTarget extends CommandTarget {
 
   @Override
   public void commit(SourcePosition position) throws IOException {
-    batches.commit(new LinkBookmark(batches.latest().nextBatch(position), StreamId.MIN, 0, 0));
+    batches.commit(
+        new LinkBookmark(batches.latest().nextBatch(position), StreamId.MIN, progress.toStore(0)));
     edits.clear();
     hasScanned = false;
   }
 
   @Override
   public long rollbackWindowMs() {
-    return ROLLBACK_WINDOW_MS;
+    return REDIS_ROLLBACK_WINDOW_MS;
   }
 
   @Override
@@ -189,13 +278,10 @@ final class RedisTarget extends CommandTarget {
     }
   }
 
-  /// An earlier snapshot lacks the last writes, and has the postponed deadlines. A managed Redis
-  /// may refuse both commands.
+  /// An earlier snapshot lacks the last writes, and has the postponed deadlines.
   private void requestSnapshot() throws IOException {
     try (RespClient client = connector.connect()) {
-      if (client.call("CONFIG", "GET", "save") instanceof RespValue.Array(List<RespValue> setting)
-          && !setting.isEmpty()
-          && !setting.getLast().text().isEmpty()) {
+      if (!setting(client, "save").isEmpty()) {
         for (int left = SAVE_ATTEMPTS;
             left > 0
                 && client.call("BGSAVE", "SCHEDULE") instanceof RespValue.Failure(String error)

@@ -104,7 +104,9 @@ public final class ChangeReader implements Closeable {
 
   private static boolean isSmall(Frame frame) {
     for (EffectRecord effect : frame.effects()) {
-      if (effect.space() == TransactionRecords.SPACE || effect instanceof EffectRecord.Transfer) {
+      if (effect.space() == TransactionRecords.SPACE
+          || effect instanceof EffectRecord.Transfer
+          || effect instanceof EffectRecord.AssignSpace) {
         return false;
       }
     }

@@ -17,6 +17,11 @@ public interface LinkTarget extends LinkEnd, Closeable {
   /// Completes or discards what an earlier runner has left, and returns where to continue.
   Change.Restart resolve() throws IOException;
 
+  /// Whether it is known to have only the beginning of a change.
+  default boolean hasPartialChange() {
+    return false;
+  }
+
   /// Whether it has any key of a scope.
   boolean hasKeys(KeyScope scope) throws IOException;
 

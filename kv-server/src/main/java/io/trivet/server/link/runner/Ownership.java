@@ -81,13 +81,6 @@ public final class Ownership {
                   ? " follows another history of the link"
                   : " has no position of the link"));
     }
-    long acknowledged =
-        from.records().stream().mapToLong(shard -> shard.outbound().batch()).max().orElseThrow();
-    if (from.state().definition().kind() == LinkDefinition.Kind.FEED
-        && to.newestComplete().batch() < acknowledged) {
-      throw BrokenLinkException.needsReseed(
-          "the feed has lost entries, whose IDs would be used again");
-    }
   }
 
   /// Whether the failover of another link has given this one a new source, which the target does
@@ -172,12 +165,13 @@ public final class Ownership {
     close(target, epoch, true);
   }
 
-  /// An unfinished seed cannot be promoted (M6).
+  /// An unfinished seed or change cannot be promoted (M6).
   public static void requirePromotable(LinkTarget target) throws BrokenLinkException {
     LinkSurvey shards = target.known();
     boolean isSeeded =
         !shards.any(SEEDING) || (shards.all(SEEDING, FOLLOWER) && shards.any(FOLLOWER));
     if (!isSeeded
+        || target.hasPartialChange()
         || shards.any(LinkRole.NONE)
         || shards.any(MOVED)
         || shards.any(LinkRole.DIVERGED)) {
