@@ -54,6 +54,7 @@ final class LayeringTest {
               "storage.log",
               "storage.key",
               "storage.store",
+              "storage.object",
               "storage.table",
               "storage.event",
               "storage.reservation",

@@ -9,7 +9,7 @@ import io.trivet.it.group.Patience;
 import io.trivet.it.process.Folder;
 import io.trivet.server.BackupPlace;
 import io.trivet.server.node.TestCluster;
-import io.trivet.storage.repository.ObjectStore;
+import io.trivet.storage.object.ObjectStore;
 import io.trivet.storage.repository.Repository;
 import java.io.IOException;
 import java.nio.file.Files;

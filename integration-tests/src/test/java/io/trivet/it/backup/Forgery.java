@@ -3,8 +3,8 @@ package io.trivet.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.frame.FrameDescriptor;
+import io.trivet.storage.object.Chunk;
 import io.trivet.storage.repository.BackupManifest;
-import io.trivet.storage.repository.Chunk;
 import io.trivet.storage.repository.Repository;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.trivet.cli.backup;
 
 import io.trivet.server.BackupPlace;
-import io.trivet.storage.repository.ObjectStore;
+import io.trivet.storage.object.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

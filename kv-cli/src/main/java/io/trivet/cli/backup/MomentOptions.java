@@ -1,11 +1,11 @@
 package io.trivet.cli.backup;
 
 import io.trivet.storage.disk.FileFailure;
+import io.trivet.storage.object.RepositoryException;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.LogArchive;
 import io.trivet.storage.repository.Moment;
 import io.trivet.storage.repository.Repository;
-import io.trivet.storage.repository.RepositoryException;
 import io.trivet.storage.repository.RestorePlan;
 import java.io.IOException;
 import java.time.DateTimeException;

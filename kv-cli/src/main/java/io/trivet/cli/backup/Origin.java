@@ -3,7 +3,7 @@ package io.trivet.cli.backup;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.SideBySide;
 import io.trivet.storage.disk.FileFailure;
-import io.trivet.storage.repository.Chunk;
+import io.trivet.storage.object.Chunk;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SystemClock;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.trivet.cli.backup;
 
+import io.trivet.storage.object.RepositoryException;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.History;
 import io.trivet.storage.repository.Moment;
 import io.trivet.storage.repository.Repository;
-import io.trivet.storage.repository.RepositoryException;
 import io.trivet.storage.repository.RestorePlan;
 import java.io.IOException;
 import java.time.Instant;

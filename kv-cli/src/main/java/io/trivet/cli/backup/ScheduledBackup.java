@@ -5,8 +5,8 @@ import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.resp.ServerAddress;
 import io.trivet.server.web.BackupClient;
+import io.trivet.storage.object.ObjectStore;
 import io.trivet.storage.repository.BackupManifest;
-import io.trivet.storage.repository.ObjectStore;
 import java.io.IOException;
 
 /// Runs `kv backup` with its default options inside a node, for `backup-every`.

@@ -2,7 +2,7 @@ package io.trivet.cli.console;
 
 import io.trivet.server.web.NodeTls;
 import io.trivet.server.web.OwnNode;
-import io.trivet.storage.repository.ObjectStore;
+import io.trivet.storage.object.ObjectStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

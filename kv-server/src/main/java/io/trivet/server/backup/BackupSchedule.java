@@ -1,11 +1,11 @@
 package io.trivet.server.backup;
 
 import io.trivet.storage.disk.FileFailure;
+import io.trivet.storage.object.ObjectStore;
+import io.trivet.storage.object.RepositoryException;
 import io.trivet.storage.repository.BackupManifest;
-import io.trivet.storage.repository.ObjectStore;
 import io.trivet.storage.repository.Pruning;
 import io.trivet.storage.repository.Repository;
-import io.trivet.storage.repository.RepositoryException;
 import io.trivet.storage.repository.RepositoryLock;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.trivet.server.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.trivet.storage.repository.ObjectStore;
+import io.trivet.storage.object.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;

@@ -2,7 +2,7 @@ package io.trivet.server.backup;
 
 import io.trivet.storage.image.ImageFile;
 import io.trivet.storage.image.ImageManifest;
-import io.trivet.storage.repository.Chunk;
+import io.trivet.storage.object.Chunk;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -11,7 +11,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.view.BackupControl;
 import io.trivet.server.view.PauseControl;
 import io.trivet.storage.disk.FileFailure;
-import io.trivet.storage.repository.Chunk;
+import io.trivet.storage.object.Chunk;
 import io.trivet.storage.repository.FolderStore;
 import io.trivet.storage.repository.LogArchive;
 import io.trivet.storage.thread.Background;

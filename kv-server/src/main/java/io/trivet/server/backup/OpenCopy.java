@@ -6,7 +6,7 @@ import io.trivet.storage.image.ImageFile;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.image.ImageSource;
 import io.trivet.storage.member.Storage;
-import io.trivet.storage.repository.Chunk;
+import io.trivet.storage.object.Chunk;
 import io.trivet.storage.repository.FrameMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.trivet.server.backup;
 
-import io.trivet.storage.repository.ObjectStore;
+import io.trivet.storage.object.ObjectStore;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;

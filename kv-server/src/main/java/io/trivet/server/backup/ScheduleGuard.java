@@ -1,9 +1,9 @@
 package io.trivet.server.backup;
 
+import io.trivet.storage.object.RepositoryException;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.FrameMark;
 import io.trivet.storage.repository.Repository;
-import io.trivet.storage.repository.RepositoryException;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.member.Loopback;
 import io.trivet.server.web.NodeTls;
 import io.trivet.server.web.OwnNode;
-import io.trivet.storage.repository.ObjectStore;
+import io.trivet.storage.object.ObjectStore;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;

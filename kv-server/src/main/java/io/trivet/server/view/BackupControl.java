@@ -5,7 +5,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.image.ImageManifest;
-import io.trivet.storage.repository.Chunk;
+import io.trivet.storage.object.Chunk;
 import io.trivet.storage.repository.FrameMark;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package io.trivet.server.web;
 
+import io.trivet.storage.object.ObjectStore;
 import io.trivet.storage.repository.BackupManifest;
-import io.trivet.storage.repository.ObjectStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;

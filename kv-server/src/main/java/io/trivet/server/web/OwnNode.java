@@ -1,6 +1,6 @@
 package io.trivet.server.web;
 
-import io.trivet.storage.repository.ObjectStore;
+import io.trivet.storage.object.ObjectStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;

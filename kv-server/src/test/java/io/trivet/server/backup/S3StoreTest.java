@@ -12,7 +12,7 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.trivet.raft.jraft.TestAuthority;
-import io.trivet.storage.repository.Chunk;
+import io.trivet.storage.object.Chunk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

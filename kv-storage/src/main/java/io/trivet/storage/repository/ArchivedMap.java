@@ -1,5 +1,6 @@
 package io.trivet.storage.repository;
 
+import io.trivet.storage.object.SealedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

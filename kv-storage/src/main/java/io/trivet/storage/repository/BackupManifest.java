@@ -2,6 +2,8 @@ package io.trivet.storage.repository;
 
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.image.ImageManifest;
+import io.trivet.storage.object.Chunk;
+import io.trivet.storage.object.SealedText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

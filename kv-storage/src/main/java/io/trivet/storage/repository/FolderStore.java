@@ -2,6 +2,7 @@ package io.trivet.storage.repository;
 
 import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.object.ObjectStore;
 import io.trivet.storage.platform.FileCalls;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,6 @@
 package io.trivet.storage.repository;
 
+import io.trivet.storage.object.SealedText;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

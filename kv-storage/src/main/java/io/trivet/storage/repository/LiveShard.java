@@ -2,6 +2,7 @@ package io.trivet.storage.repository;
 
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.image.ImageManifest;
+import io.trivet.storage.object.Chunk;
 import io.trivet.storage.value.Bytes;
 import java.io.Closeable;
 import java.io.IOException;

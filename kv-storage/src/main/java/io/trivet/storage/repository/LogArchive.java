@@ -1,6 +1,8 @@
 package io.trivet.storage.repository;
 
 import io.trivet.storage.frame.FrameDescriptor;
+import io.trivet.storage.object.ObjectStore;
+import io.trivet.storage.object.RepositoryException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

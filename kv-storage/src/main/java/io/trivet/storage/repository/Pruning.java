@@ -1,5 +1,7 @@
 package io.trivet.storage.repository;
 
+import io.trivet.storage.object.Chunk;
+import io.trivet.storage.object.RepositoryException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

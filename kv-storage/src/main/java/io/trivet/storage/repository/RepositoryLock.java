@@ -1,5 +1,8 @@
 package io.trivet.storage.repository;
 
+import io.trivet.storage.object.ObjectStore;
+import io.trivet.storage.object.RepositoryException;
+import io.trivet.storage.object.SealedText;
 import io.trivet.storage.time.Clock;
 import java.io.Closeable;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.trivet.storage.repository;
 
 import io.trivet.storage.effect.ShardSplit;
 import io.trivet.storage.effect.SlotSpan;
+import io.trivet.storage.object.RepositoryException;
 import io.trivet.storage.repository.BackupManifest.Shard;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,6 +3,8 @@ package io.trivet.storage.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.storage.object.Chunk;
+import io.trivet.storage.object.ObjectStore;
 import io.trivet.storage.time.SettableClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package io.trivet.storage.repository;
 
+import io.trivet.storage.object.ObjectStore;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -3,6 +3,9 @@ package io.trivet.storage.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.storage.object.Chunk;
+import io.trivet.storage.object.ObjectStore;
+import io.trivet.storage.object.RepositoryException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,6 +2,7 @@ package io.trivet.storage.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.storage.object.ObjectStore;
 import io.trivet.storage.time.SettableClock;
 import java.io.IOException;
 import java.io.InterruptedIOException;

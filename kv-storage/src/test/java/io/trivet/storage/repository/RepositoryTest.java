@@ -7,6 +7,8 @@ import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.image.ImageFile;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.log.EpochTable;
+import io.trivet.storage.object.Chunk;
+import io.trivet.storage.object.RepositoryException;
 import io.trivet.storage.time.SettableClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;

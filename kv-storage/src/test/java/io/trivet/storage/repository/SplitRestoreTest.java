@@ -11,6 +11,7 @@ import io.trivet.storage.frame.FrameWriter;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.log.EpochTable;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.object.Chunk;
 import io.trivet.storage.time.SettableClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;

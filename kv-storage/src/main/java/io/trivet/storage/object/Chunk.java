@@ -1,4 +1,4 @@
-package io.trivet.storage.repository;
+package io.trivet.storage.object;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

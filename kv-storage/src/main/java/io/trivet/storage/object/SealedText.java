@@ -1,4 +1,4 @@
-package io.trivet.storage.repository;
+package io.trivet.storage.object;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,19 +14,19 @@ import java.util.List;
 /// ```
 ///
 /// Persistent: never change, never reuse a format. A reader refuses another one.
-final class SealedText {
+public final class SealedText {
   private static final int FORMAT = 1;
   private static final String SEAL = "sha256 ";
 
   private final StringBuilder text = new StringBuilder();
 
   /// Begins a text.
-  SealedText(String kind) {
+  public SealedText(String kind) {
     line("trivet-" + kind, FORMAT);
   }
 
   /// Adds a line.
-  SealedText line(String name, Object... words) {
+  public SealedText line(String name, Object... words) {
     text.append(name);
     for (Object word : words) {
       text.append(' ').append(word);
@@ -36,7 +36,7 @@ final class SealedText {
   }
 
   /// The object.
-  byte[] seal() {
+  public byte[] seal() {
     return utf8(sealed(text.toString()));
   }
 
@@ -44,7 +44,8 @@ final class SealedText {
   ///
   /// @param key of the object, for messages
   /// @throws RepositoryException if it is damaged, or of another format
-  static <T> T read(String kind, String key, byte[] bytes, Parser<T> parser) throws IOException {
+  public static <T> T read(String kind, String key, byte[] bytes, Parser<T> parser)
+      throws IOException {
     String all = new String(bytes, StandardCharsets.UTF_8);
     String body = all.substring(0, all.lastIndexOf('\n' + SEAL) + 1);
     if (!all.equals(sealed(body)) || !body.startsWith("trivet-" + kind + " ")) {
@@ -65,12 +66,12 @@ final class SealedText {
 
   /// Makes something of lines, which it may take to be as they were written.
   @FunctionalInterface
-  interface Parser<T> {
+  public interface Parser<T> {
     T parse(List<List<String>> lines) throws IOException;
   }
 
   /// The words behind the name in the first line of that name; none if there is no such line.
-  static List<String> words(List<List<String>> lines, String name) {
+  public static List<String> words(List<List<String>> lines, String name) {
     return lines.stream()
         .filter(line -> line.getFirst().equals(name))
         .map(line -> line.subList(1, line.size()))
@@ -79,7 +80,7 @@ final class SealedText {
   }
 
   /// The one word of a line that must be there.
-  static String word(List<List<String>> lines, String name) {
+  public static String word(List<List<String>> lines, String name) {
     return words(lines, name).get(0);
   }
 

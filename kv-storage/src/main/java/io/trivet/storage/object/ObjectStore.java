@@ -1,4 +1,4 @@
-package io.trivet.storage.repository;
+package io.trivet.storage.object;
 
 import java.io.IOException;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.trivet.storage.repository;
+package io.trivet.storage.object;
 
 import com.google.errorprone.annotations.FormatMethod;
 import java.io.IOException;
@@ -12,7 +12,7 @@ public final class RepositoryException extends IOException {
   @Serial private static final long serialVersionUID = 1;
 
   @FormatMethod
-  RepositoryException(String format, @Nullable Object... values) {
+  public RepositoryException(String format, @Nullable Object... values) {
     super(format.formatted(values));
   }
 }
