@@ -138,6 +138,9 @@ public final class ChangeReader implements Closeable {
         awaited = shard;
         return null;
       }
+    }
+    // Only now, because a replay may pass the frames that other shards depend on.
+    for (ShardReader shard : shards) {
       if (isReady(shard)
           && (oldest == null || shard.frames().timeMs() < oldest.frames().timeMs())) {
         oldest = shard;
