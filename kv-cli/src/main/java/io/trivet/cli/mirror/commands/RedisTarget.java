@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// key must not expire while its extension is in flight (M7).
 final class RedisTarget extends CommandTarget {
   private static final long DEFAULT_QUERY_BUFFER_BYTES = 1L << 30;
+  private static final long MIN_DIVIDED_BYTES = 1 << 20;
+  private static final int MEMORY_PER_QUEUED_BYTE = 8;
   private static final int SAVE_ATTEMPTS = 100;
   private static final long SAVE_RETRY_NS = 100_000_000;
 
@@ -38,7 +40,7 @@ final class RedisTarget extends CommandTarget {
   private final KeyScope definedScope;
   private int highestDatabase;
   private boolean hasScanned;
-  private long maxBatchBytes = DEFAULT_QUERY_BUFFER_BYTES / 2;
+  private long maxBatchBytes = Long.MAX_VALUE;
   private Change.@Nullable Restart restart;
 
   /// Whether the target lacked any operation of the current edit.
@@ -64,12 +66,21 @@ final class RedisTarget extends CommandTarget {
     }
   }
 
-  /// Redis disconnects a client whose queued commands exceed the limit.
+  /// Redis disconnects a client whose queued commands exceed the limit, and counts them towards
+  /// `maxmemory`.
   @Override
   public Change.Restart resolve() throws IOException {
     try (RespClient client = connector.connect()) {
       String limit = setting(client, "client-query-buffer-limit");
-      maxBatchBytes = (limit.isEmpty() ? DEFAULT_QUERY_BUFFER_BYTES : Long.parseLong(limit)) / 2;
+      maxBatchBytes = (limit.isEmpty() ? DEFAULT_QUERY_BUFFER_BYTES : Long.parseLong(limit)) / 3;
+      Map<String, String> info = InfoFields.ask(client).fields();
+      long maxMemory = Long.parseLong(info.getOrDefault("maxmemory", "0"));
+      if (maxMemory > 0) {
+        long freeBytes = maxMemory - Long.parseLong(info.getOrDefault("used_memory", "0"));
+        maxBatchBytes =
+            Math.min(
+                maxBatchBytes, Math.max(MIN_DIVIDED_BYTES, freeBytes / MEMORY_PER_QUEUED_BYTE));
+      }
     }
     return super.resolve();
   }
