@@ -14,6 +14,7 @@ import io.trivet.cli.importing.Import;
 import io.trivet.cli.log.Log;
 import io.trivet.cli.mirror.Mirror;
 import io.trivet.cli.node.ExitStatus;
+import io.trivet.cli.tier.TierCommands;
 import io.trivet.storage.disk.FileFailure;
 import java.io.IOException;
 import java.util.List;
@@ -55,6 +56,7 @@ public final class Main {
           Import.class,
           Export.class,
           Mirror.class,
+          TierCommands.class,
           Bench.class,
           Log.class,
           Completion.class,

@@ -64,6 +64,9 @@ final class GrammarTest {
           Map.entry("import", "DIR/in.aof --work-dir DIR [--to ADDRESS]"),
           Map.entry("mirror status", "[ADDRESS]"),
           Map.entry("restore", "DIR [--into ADDRESS]"),
+          Map.entry("tier forget", "[ADDRESS] --holder 1"),
+          Map.entry("tier status", "[ADDRESS]"),
+          Map.entry("tier verify", "[ADDRESS]"),
           Map.entry("verify", "[ADDRESS]"));
 
   /// These connect to two sites, each with its own login.

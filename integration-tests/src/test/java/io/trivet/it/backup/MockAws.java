@@ -20,7 +20,7 @@ import javax.net.ssl.SSLContext;
 
 /// An S3 bucket that stays empty, STS, and the credential endpoints of a container and an instance,
 /// all on one loopback port.
-final class MockAws implements AutoCloseable {
+public final class MockAws implements AutoCloseable {
   static final String BUCKET = "s3://bucket";
 
   private record Role(String key, Duration lifetime) {}
@@ -50,7 +50,7 @@ final class MockAws implements AutoCloseable {
   }
 
   /// The variables of a process that can reach nothing but an endpoint, and has no credentials.
-  static Map<String, String> isolation(String endpoint, Path home) {
+  public static Map<String, String> isolation(String endpoint, Path home) {
     return new HashMap<>(
         Map.of(
             "HOME", home.toString(),

@@ -9,6 +9,7 @@ import io.trivet.cli.doctor.Doctor;
 import io.trivet.cli.export.Export;
 import io.trivet.cli.importing.Import;
 import io.trivet.cli.mirror.Mirror;
+import io.trivet.cli.tier.TierCommands;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -34,7 +35,7 @@ public record Tool(int exitCode, String output) {
     return run(new Doctor(), address).output();
   }
 
-  static Tool export(Object... words) {
+  public static Tool export(Object... words) {
     return run(new Export(), words);
   }
 
@@ -44,6 +45,11 @@ public record Tool(int exitCode, String output) {
 
   public static Tool mirror(Object... words) {
     return run(new Mirror(), words);
+  }
+
+  /// Runs `kv tier`.
+  public static Tool tier(Object... words) {
+    return run(new TierCommands(), words);
   }
 
   public static Tool restore(Object... words) {

@@ -79,6 +79,9 @@ final class LeftOut {
         "upgrade|finalize upgrade|help upgrade|status");
     because("is a command of ours; LiveDoctorTest has it", "metrics");
     because(
+        "is a command of ours; NodeTierTest has it",
+        "backup|pack tier|check tier|help tier|holders tier|lists tier|packs");
+    because(
         "is a command of ours; NodeMirrorTest has it",
         "mirror|ack mirror|apply mirror|export mirror|help mirror|keys"
             + " mirror|read mirror|report mirror|stage mirror|update");

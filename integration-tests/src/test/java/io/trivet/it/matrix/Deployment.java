@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -82,6 +84,11 @@ final class Deployment implements AutoCloseable {
       case EVICTING -> cluster.options("--maxmemory-policy=volatile-ttl");
       case NO_PERSISTENCE -> cluster.options("--persistence=none");
       case NEAREST_READS -> cluster.options("--read-from=nearest");
+      case TIERED ->
+          cluster.options(
+              "--tier-to=" + Files.createDirectories(cluster.directory(1).resolveSibling("store")),
+              "--tier-local-size=1",
+              "--tier-delete-delay-ms=5000");
       case TLS_AND_PASSWORD -> cluster.tls().password("sesame");
       case DURABLE, DISK_FULL, ONE_COPY, THREE_COPIES -> {}
     }
@@ -215,6 +222,26 @@ final class Deployment implements AutoCloseable {
 
   /// Moves all keys of the primaries out of memory.
   void unloadKeys() throws IOException {
+    if (server == Server.TIERED) {
+      reload();
+      awaitUploads();
+    }
+    reload();
+  }
+
+  /// Returns when no node has uploaded anything for longer than a sweep rests.
+  private void awaitUploads() {
+    for (double before = -1; before != tierRequests("put"); ) {
+      before = tierRequests("put");
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1_500));
+    }
+  }
+
+  double tierRequests(String kind) {
+    return metric("trivet_tier_requests_total", '"' + kind + '"');
+  }
+
+  private void reload() throws IOException {
     for (String tag : isCluster ? KeyNames.TAGS : List.of("")) {
       callPlain(isCluster ? primaryPort(tag) : cluster.port(owner), "DEBUG", "RELOAD");
     }

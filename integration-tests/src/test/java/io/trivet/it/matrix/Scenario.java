@@ -44,6 +44,7 @@ record Scenario(
     ONE_COPY,
     THREE_COPIES,
     NEAREST_READS,
+    TIERED,
     TLS_AND_PASSWORD;
 
     /// Whether all data must fit in `maxmemory`.

@@ -128,7 +128,10 @@ final class ScenarioRunner {
     try {
       deployment.fillCache();
       start(running, "fill", TestCase::fill).join();
-      if (samples.stream().anyMatch(sample -> sample.scenario().data() == Data.COLD)) {
+      if (samples.stream()
+          .anyMatch(sample ->
+              sample.scenario().data() == Data.COLD
+                  || sample.scenario().server() == Scenario.Server.TIERED)) {
         deployment.unloadKeys();
       }
       send(running, samples);

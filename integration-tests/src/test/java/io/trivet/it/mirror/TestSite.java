@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Sends commands to a port, each time on a new connection.
-record TestSite(int port) {
+public record TestSite(int port) {
   private static final int BATCH = 500;
 
   /// Sends commands whose arguments are separated by spaces, and returns the last reply as text.
-  String ask(String... lines) throws IOException {
+  public String ask(String... lines) throws IOException {
     try (Wire wire = Wire.connect(port)) {
       String reply = "";
       for (String line : lines) {
@@ -26,7 +26,7 @@ record TestSite(int port) {
   }
 
   /// The same for commands that must succeed.
-  void run(String... lines) throws IOException {
+  public void run(String... lines) throws IOException {
     try (Wire wire = Wire.connect(port)) {
       for (String line : lines) {
         WireReply reply = wire.call(line.split(" ", -1));
@@ -38,7 +38,7 @@ record TestSite(int port) {
   /// Adds numbered elements, many per command.
   ///
   /// @param element a format for the number
-  void fill(String command, int count, String element) throws IOException {
+  public void fill(String command, int count, String element) throws IOException {
     for (int from = 0; from < count; from += BATCH) {
       run(
           IntStream.range(from, Math.min(count, from + BATCH))
@@ -48,25 +48,25 @@ record TestSite(int port) {
   }
 
   /// See [Dataset#change].
-  void change(int round) throws IOException {
+  public void change(int round) throws IOException {
     try (Wire wire = Wire.connect(port)) {
       Dataset.change(wire, round);
     }
   }
 
   /// See [Dataset#read].
-  SortedMap<String, String> contents() throws IOException {
+  public SortedMap<String, String> contents() throws IOException {
     try (Wire wire = Wire.connect(port)) {
       return Dataset.read(wire);
     }
   }
 
   /// Waits until a command gets a reply.
-  void await(TestLink link, String line, String reply) {
+  public void await(TestLink link, String line, String reply) {
     link.await(line + " to answer " + reply, () -> ask(line).startsWith(reply));
   }
 
-  String address() {
+  public String address() {
     return "127.0.0.1:" + port;
   }
 }

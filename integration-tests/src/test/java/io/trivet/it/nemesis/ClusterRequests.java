@@ -85,7 +85,7 @@ record ClusterRequests(Scene scene) {
   }
 
   /// Null if the node does not answer.
-  private @Nullable WireReply ask(int number, List<String> words) throws InterruptedException {
+  @Nullable WireReply ask(int number, List<String> words) throws InterruptedException {
     Ground ground = scene.ground();
     AtomicReference<@Nullable WireReply> reply = new AtomicReference<>();
     try {

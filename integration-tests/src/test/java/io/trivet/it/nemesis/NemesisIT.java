@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +66,11 @@ final class NemesisIT {
   @Test
   void sitesAreLostAndIsolatedWithoutAnAnomaly() throws Exception {
     check(NemesisIT::sites, 2, 25);
+  }
+
+  @Test
+  void tieredValuesSurviveOutagesOfTheStore() throws Exception {
+    check(NemesisIT::tiered, 2, 25);
   }
 
   /// Runs the nemesis with successive seeds.
@@ -127,6 +133,23 @@ final class NemesisIT {
         new NamespaceGround(MEMBERS).separateSites(80, 10),
         (ground, folder) -> TrivetCluster.overSites(ground, folder, plan.kinds(), settings),
         Nemesis.following(plan),
+        gaps);
+  }
+
+  private static RunReport tiered(NemesisRun run, long seed, GapTable gaps) throws Exception {
+    FaultPlan plan =
+        new FaultPlan(seed, EnumSet.of(FaultKind.KILL, FaultKind.POWER_LOSS, FaultKind.ISOLATE));
+    TierNemesis nemesis = new TierNemesis(Nemesis.following(plan), seed);
+    return run.run(
+        new NamespaceGround(MEMBERS),
+        (ground, folder) ->
+            new TrivetCluster(
+                ground,
+                folder,
+                plan.kinds(),
+                Stream.concat(TrivetNodes.chosen(seed).stream(), nemesis.settings(folder).stream())
+                    .toList()),
+        nemesis,
         gaps);
   }
 

@@ -15,6 +15,7 @@ import java.util.List;
 /// Threads: one at a time.
 final class BackupConnection implements LiveShard.Connection {
   private final ServerAddress address;
+  private final ClientPort primary;
   private final RespClient client;
   private final Pace pace;
   private long transferStartNs;
@@ -23,7 +24,13 @@ final class BackupConnection implements LiveShard.Connection {
   BackupConnection(ClientPort primary, Pace pace) throws IOException {
     this.address = primary.address();
     this.client = primary.connect(LiveShard.TIMEOUT_MS);
+    this.primary = primary;
     this.pace = pace;
+  }
+
+  @Override
+  public LiveShard.Connection another() throws IOException {
+    return new BackupConnection(primary, pace);
   }
 
   @Override

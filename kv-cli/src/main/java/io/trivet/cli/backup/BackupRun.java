@@ -8,6 +8,7 @@ import io.trivet.storage.image.ImageFile;
 import io.trivet.storage.object.Chunk;
 import io.trivet.storage.object.ObjectStore;
 import io.trivet.storage.object.RepositoryException;
+import io.trivet.storage.pack.PackInfo;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.LiveShard;
 import io.trivet.storage.repository.Repository;
@@ -141,7 +142,8 @@ public final class BackupRun {
         SideBySide.require(cut.shards(), shard -> storeInTurn(shard, lock));
     String id = Repository.newId(cut.timeMs(), random);
     BackupManifest backup =
-        new BackupManifest(id, origin, cut.timeMs(), cut.map(), options.withDigests, shards);
+        new BackupManifest(
+            id, origin, cut.timeMs(), cut.map(), options.withDigests && !cut.isTiered(), shards);
     lock.holding(() -> repository.commit(backup));
     for (LiveShard shard : cut.shards()) {
       try {
@@ -172,12 +174,34 @@ public final class BackupRun {
         files.add(storeFile(shard, file, lock));
       }
       return new BackupManifest.Shard(
-          shard.number(), shard.image(), files, log, shard.sequence(), shard.last(), shard.slots());
+          shard.number(),
+          shard.image(),
+          files,
+          log,
+          shard.sequence(),
+          shard.last(),
+          shard.slots(),
+          storePacks(shard, lock));
     } catch (IOException e) {
       throw new IOException(FileFailure.text(e), e);
     } finally {
       turns.release();
     }
+  }
+
+  /// A backup must restore without the tier's store (O8).
+  private List<PackInfo> storePacks(LiveShard shard, RepositoryLock lock) throws IOException {
+    List<PackInfo> packs = shard.packs();
+    synchronized (this) {
+      totalBytes += packs.stream().mapToLong(PackInfo::bytes).sum();
+    }
+    for (PackInfo pack : packs) {
+      if (!isStored(pack.chunk(), pack.bytes())) {
+        put(pack.chunk(), shard.read(pack));
+      }
+      advance(pack.bytes(), lock);
+    }
+    return packs;
   }
 
   private List<Chunk> storeFile(LiveShard shard, int file, RepositoryLock lock) throws IOException {

@@ -3,6 +3,7 @@ package io.trivet.cli.backup;
 import io.trivet.cli.node.JsonObject;
 import io.trivet.cli.node.JsonOption;
 import io.trivet.storage.key.Slot;
+import io.trivet.storage.pack.PackInfo;
 import io.trivet.storage.repository.ArchiveGap;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.RestorePlan;
@@ -43,6 +44,9 @@ final class BackupVerify implements Callable<Integer> {
     for (ShardCopy shard : plan.shards()) {
       try (Scratch folder = scratch.make()) {
         Unpacking unpacked = Unpacking.unpack(shard, folder.path());
+        for (PackInfo pack : shard.packs()) {
+          var _ = shard.read(pack);
+        }
         out.println(
             Words.heading(shard) + unpacked.describe() + ", " + finding(plan.backup(), unpacked));
         shards.add(

@@ -51,7 +51,7 @@ public final class Cut implements Closeable {
         cut.shards.add(new LiveShard(shard.getKey(), new BackupConnection(shard.getValue(), pace)));
       }
       LiveShard.openAll(cut.shards);
-      if (digested != null) {
+      if (digested != null && !cut.isTiered()) {
         cut.digest(pace, digested);
       }
       LiveShard.cutAll(cut.shards);
@@ -96,6 +96,11 @@ public final class Cut implements Closeable {
       spans.add(Objects.requireNonNullElse(shard.slots(), SlotSpan.ALL));
     }
     SlotCoverage.require(spans);
+  }
+
+  /// Digests would read all remote values, so such a backup point has none.
+  boolean isTiered() {
+    return shards.stream().anyMatch(LiveShard::isTiered);
   }
 
   private void digest(Pace pace, Digested digested) throws IOException {

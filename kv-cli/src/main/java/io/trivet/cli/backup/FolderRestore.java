@@ -25,9 +25,11 @@ final class FolderRestore {
   private final RestorePlan plan;
   private final String description;
   private final Path dir;
+  private final TierRestore tier;
   private final PrintWriter out;
 
-  FolderRestore(RestorePlan plan, String description, Path dir, PrintWriter out) {
+  FolderRestore(RestorePlan plan, String description, Path dir, TierRestore tier, PrintWriter out) {
+    this.tier = tier;
     this.plan = plan;
     this.description = description;
     this.dir = dir;
@@ -47,6 +49,7 @@ final class FolderRestore {
           "the backup is of a cluster: use kv cluster restore, or restore each of its nodes, with --node and one of "
               + names(map));
     }
+    tier.check(plan);
     EmptyDir target = EmptyDir.at(dir, "restore");
     out.println(description);
     target.fill(made -> {
@@ -108,6 +111,7 @@ final class FolderRestore {
 
   private void unpack(ShardCopy shard, Path folder) throws IOException {
     out.println(Words.heading(shard) + Unpacking.unpack(shard, folder).describe());
+    tier.copy(shard, folder, line -> out.println(Words.heading(shard) + line));
     RestoredCopy.mark(folder);
   }
 }

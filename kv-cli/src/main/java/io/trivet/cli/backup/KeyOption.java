@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// The key of an encrypted repository.
-final class KeyOption {
+public final class KeyOption {
   @Option(
       names = "--backup-key-file",
       paramLabel = "FILE",
@@ -16,7 +16,7 @@ final class KeyOption {
   private @Nullable Path file;
 
   /// Opens a repository with this key, or as a plain one without the option.
-  ObjectStore open(String place) throws IOException {
+  public ObjectStore open(String place) throws IOException {
     return BackupPlace.open(place, file);
   }
 }

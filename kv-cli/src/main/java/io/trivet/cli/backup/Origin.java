@@ -78,6 +78,17 @@ public final class Origin {
     return askInTurn().ports();
   }
 
+  /// All its nodes.
+  ///
+  /// @throws IOException also if their addresses lead elsewhere from here
+  public List<ClientPort> nodes() throws IOException {
+    List<ClientPort> announced = askInTurn().members();
+    if (!announced.isEmpty() && !isAsAnnounced) {
+      throw new IOException("the members cannot be reached at their announced addresses from here");
+    }
+    return announced.isEmpty() ? List.of(members.getFirst()) : announced;
+  }
+
   /// Takes a backup point, which the caller must close. Nothing is retried.
   public Cut cut() throws IOException {
     return Cut.take(awaitPrimaries(), new Pace(0, clock), null);

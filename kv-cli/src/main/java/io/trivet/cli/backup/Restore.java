@@ -71,6 +71,7 @@ public final class Restore implements Callable<Integer> {
   @Mixin private TimeoutOption timeout = new TimeoutOption(60);
   @Mixin private LoginOptions login = new LoginOptions(timeout);
   @Mixin private ScratchOptions scratch = new ScratchOptions();
+  @Mixin private TierRestore tier = new TierRestore();
 
   @Override
   public Integer call() throws IOException {
@@ -82,7 +83,7 @@ public final class Restore implements Callable<Integer> {
     }
     if (dir != null && !isIntoServer) {
       RestorePlan plan = moment.choose(place);
-      new FolderRestore(plan, moment.describe(plan, place), dir, out).run(node, addresses);
+      new FolderRestore(plan, moment.describe(plan, place), dir, tier, out).run(node, addresses);
     } else if (isIntoServer && dir == null && node == null) {
       ClientPort target = server.port(into, login);
       RestorePlan plan = moment.choose(place);

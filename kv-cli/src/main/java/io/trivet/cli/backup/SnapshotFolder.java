@@ -66,7 +66,8 @@ public final class SnapshotFolder implements AutoCloseable {
     }
     Map<Integer, Snapshot> made = new LinkedHashMap<>();
     for (int i = 0; i < folders.size(); i++) {
-      made.put(copies.get(i).number(), keep(Snapshot.open(folders.get(i))));
+      made.put(
+          copies.get(i).number(), keep(Snapshot.open(folders.get(i), copies.get(i).packReader())));
     }
     return finishTransactions(made, lines);
   }

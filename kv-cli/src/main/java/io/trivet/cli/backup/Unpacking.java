@@ -37,7 +37,8 @@ public record Unpacking(long sequence, long keys, int databases, int comparedSlo
       write(copy.file(index), files.resolve(copy.image().files().get(index).name()));
     }
     disk.syncDirectory();
-    try (SnapshotMaker maker = SnapshotMaker.begin(folder, copy.image(), settings())) {
+    try (SnapshotMaker maker =
+        SnapshotMaker.begin(folder, copy.image(), settings().withPacks(copy.packReader()))) {
       maker.replay(Words.heading(copy) + "the log", copy.frames(), (_, _) -> true);
       SlotSpan slots = copy.slots();
       if (slots != null) {

@@ -4,6 +4,7 @@ import io.trivet.cli.backup.Backup;
 import io.trivet.cli.backup.MomentOptions;
 import io.trivet.cli.backup.Restore;
 import io.trivet.cli.backup.ScratchOptions;
+import io.trivet.cli.backup.TierRestore;
 import io.trivet.cli.node.AddressOptions;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Confirmation;
@@ -62,6 +63,7 @@ final class ClusterRestore implements Callable<Integer> {
 
   @Mixin private MomentOptions moment = new MomentOptions();
   @Mixin private ScratchOptions scratch = new ScratchOptions();
+  @Mixin private TierRestore tier = new TierRestore();
   @Mixin private JsonOption json = new JsonOption();
   @Mixin private TimeoutOption timeout = new TimeoutOption(600);
   @Mixin private AddressOptions server = new AddressOptions();
@@ -77,7 +79,7 @@ final class ClusterRestore implements Callable<Integer> {
       return isDryRun ? ExitCode.OK : ExitCode.SOFTWARE;
     }
     try {
-      run.upload(scratch, line -> Printing.progress(spec, line));
+      run.upload(scratch, tier, line -> Printing.progress(spec, line));
     } catch (IOException e) {
       throw new IOException(
           FileFailure.text(e) + "\nFix that, then run the same command again to continue.", e);

@@ -4,6 +4,7 @@ import io.trivet.cli.backup.MomentOptions;
 import io.trivet.cli.backup.RestoredMap;
 import io.trivet.cli.backup.Scratch;
 import io.trivet.cli.backup.ScratchOptions;
+import io.trivet.cli.backup.TierRestore;
 import io.trivet.cli.backup.Unpacking;
 import io.trivet.cli.node.Amounts;
 import io.trivet.cli.node.ClientPort;
@@ -135,10 +136,12 @@ record RestoreRun(Founding founding, @Nullable RestorePlan plan) {
   }
 
   /// Unpacks, verifies and uploads the shards that the nodes lack, one at a time.
-  void upload(ScratchOptions scratch, Consumer<String> progress) throws IOException {
+  void upload(ScratchOptions scratch, TierRestore tier, Consumer<String> progress)
+      throws IOException {
     if (plan == null) {
       return;
     }
+    tier.check(plan);
     Map<NodeId, RestoreTarget> targets = new HashMap<>();
     for (Founder node : founding.founders()) {
       RestoreTarget target = new RestoreTarget(node.port(), RestoreId.of(founding.map()));
@@ -151,7 +154,7 @@ record RestoreRun(Founding founding, @Nullable RestorePlan plan) {
           "[%d/%d] shard %d to %s: "
               .formatted(++position, plan.shards().size(), shard.number(), primary(shard));
       RestoreTarget target = Objects.requireNonNull(targets.get(primary(shard)));
-      uploadShard(shard, target, scratch, line -> progress.accept(heading + line));
+      uploadShard(shard, target, scratch, tier, line -> progress.accept(heading + line));
     }
     for (ShardCopy shard : plan.shards()) {
       if (!Objects.requireNonNull(targets.get(primary(shard))).has(shard.number())) {
@@ -166,7 +169,11 @@ record RestoreRun(Founding founding, @Nullable RestorePlan plan) {
   }
 
   private static void uploadShard(
-      ShardCopy shard, RestoreTarget target, ScratchOptions scratch, Consumer<String> progress)
+      ShardCopy shard,
+      RestoreTarget target,
+      ScratchOptions scratch,
+      TierRestore tier,
+      Consumer<String> progress)
       throws IOException {
     if (target.has(shard.number())) {
       progress.accept("already uploaded");
@@ -177,6 +184,7 @@ record RestoreRun(Founding founding, @Nullable RestorePlan plan) {
             .formatted(Amounts.bytes((double) shard.image().totalBytes())));
     try (Scratch directory = scratch.make()) {
       Unpacking unpacked = Unpacking.unpack(shard, directory.path());
+      tier.copy(shard, directory.path(), progress);
       target.upload(shard.number(), directory.path(), new SystemClock(), progress);
       progress.accept("uploaded " + unpacked.describe());
     }

@@ -100,6 +100,14 @@ final class PictureJson {
     put(json, "lastBackupSeconds", view.field("trivet_backup_last_time"));
     put(json, "linkLagMs", view.field("trivet_mirror_lag_ms"));
     put(json, "brokenLinks", view.field("trivet_mirror_broken_links"));
+    put(json, "tierLocalBytes", view.field("trivet_tier_local_bytes"));
+    put(json, "tierRemoteBytes", view.field("trivet_tier_remote_bytes"));
+    put(json, "tierReads", view.field("trivet_tier_get_requests"));
+    put(json, "tierReadUs", view.field("trivet_tier_mean_read_usec"));
+    put(json, "tierMissingPacks", view.field("trivet_tier_missing_packs"));
+    if (!view.field("trivet_tier_problem").isEmpty()) {
+      json.put("isTierFailing", true);
+    }
     json.put("isPersistent", !view.field("aof_enabled").equals("0"));
     json.put("isArchiveFailing", view.field("trivet_archive_status").equals("err"));
     if (view.equals(part.primary())) {

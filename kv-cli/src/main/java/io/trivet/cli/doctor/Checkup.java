@@ -58,6 +58,7 @@ record Checkup(
             PeerPortChecks.of(nodes, view),
             BackupChecks.of(nodes, nowSeconds),
             MirrorChecks.of(nodes),
+            TierChecks.of(nodes),
             BackupChecks.ofFailures(nodes, view))
         .flatMap(List::stream)
         .distinct()

@@ -7,10 +7,13 @@ import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
 import io.trivet.server.SecondCopy;
+import io.trivet.server.backup.Places;
 import io.trivet.storage.disk.DirectoryLockedException;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.member.DataDirectory;
 import io.trivet.storage.member.UnfinishedRestore;
+import io.trivet.storage.object.ObjectStore;
+import io.trivet.storage.pack.PackReader;
 import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.SnapshotMaker;
 import io.trivet.storage.snapshot.SnapshotSettings;
@@ -146,7 +149,7 @@ final class StoppedFolders {
             new SystemClock(),
             Thread.ofPlatform().daemon().factory());
     try {
-      return SnapshotMaker.ofStopped(source, folder, settings);
+      return SnapshotMaker.ofStopped(source, folder, settings, StoppedFolders::packsAt);
     } catch (DirectoryLockedException e) {
       throw new IOException("a node runs in " + source + ": give its address instead of --dir", e);
     }
@@ -312,5 +315,10 @@ final class StoppedFolders {
       last = last == null || map.version() > last.version() ? map : last;
     }
     return Objects.requireNonNull(last);
+  }
+
+  private static PackReader packsAt(String location) throws IOException {
+    ObjectStore store = Places.open(location, System.getenv());
+    return PackReader.forBulkReads((pack, offset, length) -> store.get(pack.key(), offset, length));
   }
 }

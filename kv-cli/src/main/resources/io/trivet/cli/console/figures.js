@@ -25,6 +25,7 @@ export function figures(picture) {
     backup(picture),
     kind !== 'single' && replicationLag(shards),
     mirrorLag(primaries),
+    tier(shards),
   ];
 }
 
@@ -99,6 +100,16 @@ function mirrorLag(primaries) {
   const linked = primaries.filter((copy) => copy.linkLagMs !== undefined);
   return linked.length > 0 && figure('Mirror lag', lag(Math.max(...linked.map((copy) => copy.linkLagMs))),
     linked.some((copy) => copy.brokenLinks > 0) && el('small', el('b.warn', 'a link is broken')));
+}
+
+/** Each copy reports the figures of its whole node. */
+function tier(shards) {
+  const tiered = copiesOf(shards).filter((copy) => copy.tierRemoteBytes !== undefined);
+  const nodes = [...new Map(tiered.map((copy) => [copy.node, copy])).values()];
+  return nodes.length > 0 && figure('Remote data, all copies', bytes(sum(nodes, (node) => node.tierRemoteBytes)),
+    el('small', `${bytes(sum(nodes, (node) => node.tierLocalBytes))} local`),
+    el('small', `${count(sum(nodes, (node) => node.tierReads))} reads, mean up to ${lag(Math.max(...nodes.map((node) => node.tierReadUs)) / 1000)}`),
+    nodes.some((node) => node.isTierFailing || node.tierMissingPacks > 0) && el('small', el('b.warn', 'see kv tier status')));
 }
 
 function replicationLag(shards) {

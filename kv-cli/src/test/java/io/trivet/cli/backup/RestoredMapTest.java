@@ -16,6 +16,8 @@ import io.trivet.raft.map.RestoredShards;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.log.EpochTable;
+import io.trivet.storage.pack.PackInfo;
+import io.trivet.storage.pack.PackSource;
 import io.trivet.storage.repository.ArchivedMap;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.Moment;
@@ -214,6 +216,15 @@ final class RestoredMapTest {
 
   /// A shard without data.
   private record Copy(int number, String range) implements ShardCopy {
+    @Override
+    public PackSource packSource() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public byte[] read(PackInfo pack) {
+      throw new UnsupportedOperationException();
+    }
 
     @Override
     public SlotSpan slots() {

@@ -35,6 +35,8 @@ final class S3Http implements HttpClient {
     if (System.getProperty(NO_TUNNEL_LOGIN) == null) {
       System.setProperty(NO_TUNNEL_LOGIN, "");
     }
+    // It also keeps only five idle connections, and tiering reads on many more.
+    System.getProperties().putIfAbsent("http.maxConnections", "128");
   }
 
   private final @Nullable SSLSocketFactory sockets;

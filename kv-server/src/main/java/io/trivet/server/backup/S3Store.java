@@ -61,6 +61,8 @@ final class S3Store implements ObjectStore {
   private static final int BAD_REQUEST = 400;
   private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
+  private static final int PARTIAL_CONTENT = 206;
+  private static final int RANGE_NOT_SATISFIABLE = 416;
   private static final Pattern BAD_TOKEN =
       Pattern.compile("<Code>(ExpiredToken|InvalidToken|TokenRefreshRequired)</Code>");
 
@@ -136,8 +138,30 @@ final class S3Store implements ObjectStore {
   }
 
   @Override
+  public byte @Nullable [] get(String key, int offset, int length) throws IOException {
+    Response response =
+        send(client ->
+            object(client, key).header("Range", "bytes=" + offset + "-" + (offset + length - 1)));
+    return isAbsent(response) && response.contentUtf8().contains("NoSuchKey")
+        ? null
+        : switch (response.statusCode()) {
+          case PARTIAL_CONTENT -> response.content();
+          case RANGE_NOT_SATISFIABLE -> new byte[0];
+          default -> ObjectStore.slice(content(response), offset, length);
+        };
+  }
+
+  @Override
+  public List<String> list(String folder, String namePrefix) throws IOException {
+    return List.copyOf(sizesFrom(prefix + folder + "/" + namePrefix).keySet());
+  }
+
+  @Override
   public SortedMap<String, Long> sizes(String folder) throws IOException {
-    String start = prefix + folder + "/";
+    return sizesFrom(prefix + folder + "/");
+  }
+
+  private SortedMap<String, Long> sizesFrom(String start) throws IOException {
     SortedMap<String, Long> sizes = new TreeMap<>();
     String token = "";
     do {
@@ -156,6 +180,10 @@ final class S3Store implements ObjectStore {
         }
       }
       token = text(page, "NextContinuationToken");
+      if (token.isEmpty() && text(page, "IsTruncated").equals("true")) {
+        throw new IOException(
+            place() + " has truncated a listing, and does not support ListObjectsV2");
+      }
     } while (!token.isEmpty());
     return sizes;
   }

@@ -41,6 +41,7 @@ public final class ClusterWideOptions {
           ClusterOptions.REPAIR_AFTER,
           ClusterOptions.PRIMARY_ZONE,
           ClusterOptions.READ_FROM,
+          TieringOptions.TIER_DELETE_DELAY_MS,
           ClusterOptions.FORWARD_ORDERING,
           ClusterOptions.ATOMIC_MULTI_KEY_COMMANDS,
           ClusterOptions.AUTO_COLOCATE,

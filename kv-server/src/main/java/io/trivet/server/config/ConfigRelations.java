@@ -24,6 +24,7 @@ final class ConfigRelations {
           "users must be defined in one file: move the user lines into the aclfile");
     }
     BackupOptions.check(values, problems);
+    TieringOptions.check(values, problems);
     ClusterOptions.check(values, problems);
     DurabilityOptions.check(values, problems);
     new GroupRelations(values, places, problems).check();

@@ -58,6 +58,7 @@ final class ConfigValues {
     ClusterOptions.checkAnnounced(option, this);
     RedisEquivalents.check(option, this);
     DurabilityOptions.checkAppendonly(option, this);
+    TieringOptions.checkPolicy(option, this);
   }
 
   /// The value of an option as CONFIG GET answers it.

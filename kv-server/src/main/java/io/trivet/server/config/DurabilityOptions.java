@@ -159,6 +159,9 @@ public final class DurabilityOptions {
     if (values.get(BackupOptions.BACKUP_EVERY) > 0) {
       problems.add("persistence, backup-every", "backups are not possible with persistence none");
     }
+    if (!values.get(TieringOptions.TIER_TO).isEmpty()) {
+      problems.add("persistence, tier-to", "tiering is not possible with persistence none");
+    }
     int peerVersion = values.get(GroupOptions.MAX_PEER_VERSION);
     if (peerVersion != 0 && peerVersion < PeerVersions.WITH_RECOVERY) {
       problems.add("persistence, max-peer-version", "persistence none needs peer version 3");

@@ -2,9 +2,13 @@ package io.trivet.server.config;
 
 import java.util.List;
 
-/// A number of bytes, or a percentage of `maxmemory` as in `5%`.
-record MemoryLimitKind() implements ValueKind<MemoryLimit> {
+/// A number of bytes, or a percentage as in `5%`.
+record MemoryLimitKind(String whole) implements ValueKind<MemoryLimit> {
   private static final int MAX_PERCENT = 100;
+
+  MemoryLimitKind() {
+    this("maxmemory");
+  }
 
   @Override
   public MemoryLimit parse(List<String> words, MemoryLimit current) throws BadValueException {
@@ -31,7 +35,7 @@ record MemoryLimitKind() implements ValueKind<MemoryLimit> {
 
   @Override
   public String describe() {
-    return "bytes, or a percentage of maxmemory";
+    return "bytes, or a percentage of " + whole;
   }
 
   private static MemoryLimit share(String digits) throws BadValueException {

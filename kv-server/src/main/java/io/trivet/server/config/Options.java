@@ -20,6 +20,7 @@ public final class Options {
           SecurityOptions.section(),
           DurabilityOptions.section(),
           BackupOptions.section(),
+          TieringOptions.section(),
           GroupOptions.section(),
           ClusterOptions.section(),
           RedisEquivalents.section(),

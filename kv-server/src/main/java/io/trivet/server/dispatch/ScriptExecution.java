@@ -32,6 +32,7 @@ import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.reservation.ReservedException;
+import io.trivet.storage.tier.Tier;
 import io.trivet.storage.txn.Libraries;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.SlotTakenException;
@@ -236,7 +237,10 @@ final class ScriptExecution {
       if (DraftRestart.isPossible(attempt.session(), spec, attempt.txn().keyspace())) {
         throw RollbackException.forOtherShard();
       }
-      return ErrorReplies.rolledBack(spec, new CommandError(ErrorText.OUT_OF_MEMORY));
+      Tier tier = attempt.session().server().tier();
+      boolean isTierDown = tier != null && !tier.client().isAvailable();
+      return ErrorReplies.rolledBack(
+          spec, new CommandError(isTierDown ? ErrorText.TIER_DOWN : ErrorText.OUT_OF_MEMORY));
     }
   }
 

@@ -18,6 +18,7 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.LinkConflictException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.reservation.ReservedException;
+import io.trivet.storage.store.TierException;
 import io.trivet.storage.txn.Draws;
 import io.trivet.storage.txn.Libraries;
 import io.trivet.storage.txn.OwnedTxn;
@@ -232,6 +233,9 @@ public final class Attempt {
         | RollbackException e) {
       throw e;
     } catch (RuntimeException e) {
+      if (e.getCause() instanceof TierException remote) {
+        throw RollbackException.withError(ErrorReplies.coldRead(remote));
+      }
       if (txn.changedBytes() != changedBytes) {
         throw e; // half a command: the transaction cannot end well
       }

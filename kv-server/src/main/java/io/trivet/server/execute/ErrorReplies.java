@@ -10,6 +10,7 @@ import io.trivet.storage.keyspace.LinkConflictException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.store.TierException;
 import io.trivet.storage.txn.StringTooLargeException;
 import io.trivet.storage.txn.WrongTypeException;
 import java.io.IOException;
@@ -86,6 +87,9 @@ public final class ErrorReplies {
 
   /// What a command answers that cannot have its keys from disk (I35), or memory for them.
   public static CommandError coldRead(IOException e) {
+    if (e instanceof TierException remote) {
+      return new CommandError(remote.isCorrupt() ? ErrorText.TIER_CORRUPT : ErrorText.TIER_DOWN);
+    }
     if ((e instanceof MemoryFullException ? e : e.getCause()) instanceof MemoryFullException full) {
       return new CommandError(
           full.isRequestTooLarge() ? ErrorText.TOO_MANY_PAGES : outOfMemory(full));
@@ -94,6 +98,9 @@ public final class ErrorReplies {
   }
 
   private static CommandError coldRead(UncheckedIOException e) {
+    if (e.getCause() instanceof TierException remote) {
+      return coldRead(remote);
+    }
     return coldRead(
         e.getCause() == null ? e.toString() : String.valueOf(e.getCause().getMessage()));
   }

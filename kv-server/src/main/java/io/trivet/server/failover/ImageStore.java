@@ -1,6 +1,7 @@
 package io.trivet.server.failover;
 
 import io.trivet.storage.disk.Disk;
+import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.image.PinnedImage;
 import java.io.IOException;
 import java.util.random.RandomGenerator;
@@ -20,6 +21,12 @@ public interface ImageStore {
 
   /// The directory that [#incoming] becomes when its image is installed.
   Disk installed() throws IOException;
+
+  /// Takes over the remote values of a whole incoming image, before it is marked complete.
+  default void acquireIncoming() throws IOException {}
+
+  /// Deletes an incoming image other than the offered one, if it holds remote values.
+  default void releaseIncomingExcept(ImageManifest offered) throws IOException {}
 
   /// The free disk space beyond the reserve.
   long spareBytes();

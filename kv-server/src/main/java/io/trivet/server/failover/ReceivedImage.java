@@ -27,6 +27,7 @@ final class ReceivedImage implements ImageTarget {
   ReceivedImage(ImageStore store, Bytes offered, BooleanSupplier maySpool) throws IOException {
     this.store = store;
     this.manifest = ImageManifest.decode(ByteBuffer.wrap(offered.array()));
+    store.releaseIncomingExcept(manifest);
     this.sink = ImageSink.open(store.incoming(), manifest, store.syncBytes());
     this.maySpool = maySpool;
   }
@@ -57,6 +58,9 @@ final class ReceivedImage implements ImageTarget {
 
   @Override
   public void complete() throws IOException {
+    if (!sink.isComplete()) {
+      store.acquireIncoming();
+    }
     sink.complete();
   }
 

@@ -3,14 +3,18 @@ package io.trivet.server.failover;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.gc.HolderFile;
 import io.trivet.storage.image.DumpImage;
+import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.image.ImageSink;
 import io.trivet.storage.image.ImageSource;
 import io.trivet.storage.image.PinnedImage;
 import io.trivet.storage.member.DataDirectory;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.VolatileStorage;
+import io.trivet.storage.tier.CopyTier;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.random.RandomGenerator;
 
@@ -20,6 +24,10 @@ public record StoredImages(Storage storage) implements ImageStore {
   public PinnedImage make(RandomGenerator random, long maxPinnedBytes) throws IOException {
     if (storage.diskReserve().isTouched()) { // it would be void at once
       throw new DiskFullException("free disk space is below disk-reserve-size");
+    }
+    CopyTier tier = storage.copyTier();
+    if (tier != null && !tier.canShareImage()) {
+      throw new IOException("a full resync needs the object store of tier-to");
     }
     return storage.keyspace().isVolatile()
         ? DumpImage.make(storage, RealDisk.at(directory()), random, maxPinnedBytes)
@@ -41,6 +49,19 @@ public record StoredImages(Storage storage) implements ImageStore {
 
   private Path directory() {
     return storage.incomingDirectory().resolveSibling("");
+  }
+
+  @Override
+  public void acquireIncoming() throws IOException {
+    storage.tiering().acquire(storage.incomingDirectory());
+  }
+
+  @Override
+  public void releaseIncomingExcept(ImageManifest offered) throws IOException {
+    if (Files.exists(storage.incomingDirectory().resolve(HolderFile.NAME))
+        && !offered.equals(ImageSink.begun(incoming()))) {
+      storage.forgetIncoming();
+    }
   }
 
   @Override

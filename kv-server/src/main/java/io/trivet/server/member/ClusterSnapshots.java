@@ -16,6 +16,7 @@ import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.SnapshotMaker;
 import io.trivet.storage.snapshot.SnapshotSettings;
 import io.trivet.storage.snapshot.Visitor;
+import io.trivet.storage.tier.Tiering;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,7 +106,7 @@ final class ClusterSnapshots implements Snapshots.Source, AutoCloseable {
       reader.visit(visitor -> {
         for (ShardFacts shard : facts.shards()) {
           requireWanted(isWanted);
-          try (Snapshot snapshot = Snapshot.open(directory(shard.number()))) {
+          try (Snapshot snapshot = Snapshot.open(directory(shard.number()), settings().packs())) {
             visitor.visit(snapshot);
           }
         }
@@ -178,7 +179,7 @@ final class ClusterSnapshots implements Snapshots.Source, AutoCloseable {
   private void finishTransactions(Map<Integer, List<Bytes>> records) throws IOException {
     for (Map.Entry<Integer, List<CommittedDraft>> shard :
         ResolvedDrafts.resolve(records).committed().entrySet()) {
-      Snapshot unfinished = Snapshot.open(directory(shard.getKey()));
+      Snapshot unfinished = Snapshot.open(directory(shard.getKey()), settings().packs());
       SnapshotMaker.withDrafts(unfinished, shard.getValue(), settings()).close();
     }
   }
@@ -197,7 +198,8 @@ final class ClusterSnapshots implements Snapshots.Source, AutoCloseable {
   }
 
   private SnapshotSettings settings() {
-    return NodeSnapshots.settings(node.clock(), node.runtime().threads());
+    return NodeSnapshots.settings(node.clock(), node.runtime().threads())
+        .withPacks(Tiering.of(node.runtime().tier(), 0).reader());
   }
 
   private Path directory(int shard) {

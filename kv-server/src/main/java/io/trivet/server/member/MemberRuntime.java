@@ -5,11 +5,13 @@ import io.trivet.server.config.Config;
 import io.trivet.server.execute.WorkerPool;
 import io.trivet.server.failover.GroupExecutors;
 import io.trivet.server.failover.Interceptor;
+import io.trivet.storage.tier.Tier;
 import io.trivet.storage.txn.OwnedTxn;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// The source of a member's threads, randomness and disks: the system, or a simulation.
 ///
@@ -20,6 +22,11 @@ public interface MemberRuntime {
 
   /// The storage of the member that has this configuration.
   MemberDisks disks(Config config);
+
+  /// Null without `tier-to`.
+  default @Nullable Tier tier() {
+    return null;
+  }
 
   /// The allocator of buffers that belong to no single connection.
   ByteBufAllocator allocator();

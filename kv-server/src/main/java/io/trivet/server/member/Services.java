@@ -151,7 +151,8 @@ public final class Services implements AutoCloseable {
             group,
             cluster,
             node.runningShards(),
-            data.debugging());
+            data.debugging(),
+            node.runtime().tier());
     stopSweeps = node.runtime().repeat("clients", SWEEP_MS, () -> sweep(made));
     access = made;
   }

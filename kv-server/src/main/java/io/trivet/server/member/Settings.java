@@ -10,6 +10,7 @@ import io.trivet.server.config.MaxMemoryPolicy;
 import io.trivet.server.config.MemoryOptions;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.Option;
+import io.trivet.server.config.TieringOptions;
 import io.trivet.server.config.Transport;
 import io.trivet.server.net.ConnectionLimits;
 import io.trivet.server.net.IoTransport;
@@ -108,13 +109,22 @@ public final class Settings {
       long keptBytes = Math.min(config.get(DurabilityOptions.WAL_KEEP_SIZE), share.logRingBytes());
       return isMember(config) ? keptBytes : 0;
     }
-    int parts = Math.max(4, 2 * share.copies());
+    int parts = Math.max(4, 2 * share.copies()) * (isTiered(config) ? 8 : 1);
     return volume(config).atMost(config.get(DurabilityOptions.WAL_KEEP_SIZE), parts);
   }
 
-  /// Free space below which writes are refused: at most an eighth of the volume.
+  /// Free space below which writes are refused: at most an eighth of the volume. Tiering keeps
+  /// more, because it frees space only by rewriting files.
   public static long diskReserveBytes(Config config) {
-    return volume(config).atMost(config.get(DurabilityOptions.DISK_RESERVE_SIZE), 8);
+    long wanted = config.get(DurabilityOptions.DISK_RESERVE_SIZE);
+    if (isTiered(config) && wanted == DurabilityOptions.DISK_RESERVE_SIZE.defaultValue()) {
+      return volume(config).atMost(4 * wanted, 4);
+    }
+    return volume(config).atMost(wanted, 8);
+  }
+
+  private static boolean isTiered(Config config) {
+    return !TieringOptions.location(config).isEmpty();
   }
 
   private static Volume volume(Config config) {
@@ -129,7 +139,11 @@ public final class Settings {
       return defaults.withIntervalMs(MS_PER_SECOND); // it only frees memory, and costs nothing
     }
     return defaults
-        .withRedoBytes(volume(config).atMost(defaults.redoBytes(), Math.max(8, 4 * share.copies())))
+        .withRedoBytes(
+            volume(config)
+                .atMost(
+                    defaults.redoBytes(),
+                    Math.max(8, 4 * share.copies()) * (isTiered(config) ? 2 : 1)))
         .withIntervalMs(config.get(DurabilityOptions.CHECKPOINT_INTERVAL_MS));
   }
 
@@ -183,7 +197,10 @@ public final class Settings {
   static HousekeepingOptions housekeeping(Config config) {
     return new HousekeepingOptions(
         config.get(MemoryOptions.MAXMEMORY),
-        evictionPolicy(config.get(MemoryOptions.MAXMEMORY_POLICY)),
+        evictionPolicy(
+            isTiered(config)
+                ? MaxMemoryPolicy.NOEVICTION
+                : config.get(MemoryOptions.MAXMEMORY_POLICY)),
         config.get(MemoryOptions.MAXMEMORY_SAMPLES),
         Math.max(1, MS_PER_SECOND / config.get(MemoryOptions.HZ)),
         config.get(MemoryOptions.ACTIVE_EXPIRE_EFFORT));

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public record Volume(long bytes) {
 
   /// The volume of a folder, which need not be there yet.
-  static Volume of(Path folder) {
+  public static Volume of(Path folder) {
     Path there = existing(folder);
     return new Volume(there == null ? Long.MAX_VALUE : there.toFile().getTotalSpace());
   }

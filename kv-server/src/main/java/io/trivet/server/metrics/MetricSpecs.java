@@ -374,6 +374,7 @@ public final class MetricSpecs {
   public enum Scope {
     ALL("Of every node."),
     DATA("Of a node that keeps data: not of a voter."),
+    TIERED("Of a node with `tier-to`."),
     GROUP("Of a member of a group."),
     GROUP_DATA("Of a member of a group that keeps data."),
     CLUSTER(
@@ -398,7 +399,7 @@ public final class MetricSpecs {
         case DATA -> keepsData;
         case GROUP -> isMember;
         case GROUP_DATA -> keepsData && isMember;
-        case CLUSTER -> false;
+        case CLUSTER, TIERED -> false;
       };
     }
   }
@@ -535,6 +536,7 @@ public final class MetricSpecs {
                 CHECKPOINT_FAILURES)),
         sectionOfCorruption(),
         sectionOfLinks(),
+        TierMetricSpecs.section(),
         new Section(
             "Backups",
             Scope.DATA,

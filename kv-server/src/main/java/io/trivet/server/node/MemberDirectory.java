@@ -24,6 +24,8 @@ import io.trivet.storage.member.StorageOptions;
 import io.trivet.storage.member.VolatileClones;
 import io.trivet.storage.member.VolatileStorage;
 import io.trivet.storage.platform.BootId;
+import io.trivet.storage.tier.Tier;
+import io.trivet.storage.tier.Tiering;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,12 +36,17 @@ import java.util.UUID;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The directory of a member on the file system.
 record MemberDirectory(
-    Config config, Clock clock, ThreadFactory threads, VolatileClones volatileClones)
+    Config config,
+    Clock clock,
+    ThreadFactory threads,
+    VolatileClones volatileClones,
+    @Nullable Tier tier)
     implements MemberDisks {
   private static final Logger LOG = LoggerFactory.getLogger(MemberDirectory.class);
 
@@ -78,6 +85,7 @@ record MemberDirectory(
           : Storage.open(
               path(),
               options.withRocks(options.rocks().withThreads(threads)),
+              Tiering.of(tier, ShardDirectories.shardOf(path())),
               clock,
               new SplittableRandom(),
               listener);

@@ -49,6 +49,7 @@ import io.trivet.server.web.OwnNode;
 import io.trivet.server.web.Site;
 import io.trivet.storage.member.UnfinishedRestore;
 import io.trivet.storage.member.VolatileClones;
+import io.trivet.storage.tier.Tier;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SystemClock;
 import java.io.IOException;
@@ -111,6 +112,7 @@ public final class Server {
   private @Nullable ClientPorts ports;
   private @Nullable Peering peering;
   private @Nullable EventLoopGroup loops;
+  private @Nullable Tier tier;
   private @Nullable ServingPart serving;
   private boolean isWatched;
 
@@ -171,12 +173,16 @@ public final class Server {
     serveMetrics(desk(access));
     EventLoopGroup shared = transport.eventLoops(Settings.eventLoops(config), THREADS);
     loops = shared;
+    tier = NodeTier.start(config, clock, THREADS.daemons("tier"));
+    if (tier != null) {
+      NodeTier.bind(metrics, tier);
+    }
     VolatileClones clones = new VolatileClones();
     UpgradeGate upgrade = new UpgradeGate(config, clock::monotonicNs);
     Node node =
         new Node(
             clock,
-            new SystemRuntime(THREADS, clock, clones),
+            new SystemRuntime(THREADS, clock, clones, tier),
             commands,
             access,
             metrics,
@@ -350,6 +356,9 @@ public final class Server {
   private void closeParts(boolean withCheckpoint) throws IOException {
     if (serving != null) {
       serving.leave();
+    }
+    if (tier != null) {
+      tier.close();
     }
     if (peering != null) {
       peering.close();

@@ -14,6 +14,7 @@ import io.trivet.server.member.DataFiles;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.frame.MetadataFile;
+import io.trivet.storage.gc.HolderFile;
 import io.trivet.storage.member.CloneInstall;
 import io.trivet.storage.member.CorruptCopy;
 import io.trivet.storage.member.VolatileClones;
@@ -90,6 +91,12 @@ final class ShardDirectories implements MemberStore {
     return member.resolveSibling(name(shard));
   }
 
+  /// The shard whose member has a directory; 0 for any other.
+  static int shardOf(Path member) {
+    Matcher name = SHARD.matcher(String.valueOf(member.getFileName()));
+    return name.matches() ? Integer.parseInt(name.group(1)) : 0;
+  }
+
   /// How many copies are set aside in a node's `dir`; 0 if it cannot be listed.
   static int countSetAside(Path root) {
     String[] names = root.toFile().list((_, name) -> name.startsWith(SET_ASIDE));
@@ -118,7 +125,7 @@ final class ShardDirectories implements MemberStore {
   /// The node's other shards must not depend on that.
   private static void finishDeletion(Path directory) {
     try {
-      RealDisk.deleteAt(directory);
+      HolderFile.deleteAndRelease(directory);
     } catch (IOException e) {
       LOG.warn(
           "cannot delete the files of a removed member, so their space stays in use. Delete the"
@@ -211,7 +218,7 @@ final class ShardDirectories implements MemberStore {
     Path directory = of(root, shard);
     Path collected = root.resolve(keepsData ? SET_ASIDE + shard + ".new" : DELETED + shard);
     if (!keepsData) {
-      RealDisk.deleteAt(collected);
+      HolderFile.deleteAndRelease(collected);
     }
     volatileClones.discardAdopted(directory);
     restrict(directory);
@@ -231,7 +238,7 @@ final class ShardDirectories implements MemberStore {
       if (keepsData) {
         setAside(shard, collected);
       } else {
-        RealDisk.deleteAt(collected);
+        HolderFile.deleteAndRelease(collected);
       }
     }
   }
@@ -256,7 +263,7 @@ final class ShardDirectories implements MemberStore {
     Path directory = of(root, shard);
     Path deleted = root.resolve(DELETED + shard);
     volatileClones.discard(directory);
-    RealDisk.deleteAt(deleted);
+    HolderFile.deleteAndRelease(deleted);
     if (!Files.exists(directory)) {
       return;
     }
@@ -267,7 +274,7 @@ final class ShardDirectories implements MemberStore {
     setAsidePreserved(shard);
     Files.move(directory, deleted, ATOMIC_MOVE);
     RealDisk.at(root).syncDirectory();
-    RealDisk.deleteAt(deleted);
+    HolderFile.deleteAndRelease(deleted);
   }
 
   private void setAsidePreserved(int shard) throws IOException {

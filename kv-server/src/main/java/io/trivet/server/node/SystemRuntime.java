@@ -13,6 +13,7 @@ import io.trivet.server.process.MemoryRelease;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.thread.ThreadRoots;
 import io.trivet.storage.member.VolatileClones;
+import io.trivet.storage.tier.Tier;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.OwnedTxn;
 import java.security.SecureRandom;
@@ -23,11 +24,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// The runtime of a real process: platform threads, secure randomness and the file system.
 ///
 /// Threads: any.
-record SystemRuntime(ThreadRoots threads, Clock clock, VolatileClones clones)
+record SystemRuntime(ThreadRoots threads, Clock clock, VolatileClones clones, @Nullable Tier tier)
     implements MemberRuntime {
   @Override
   public RandomGenerator random() {
@@ -36,7 +38,7 @@ record SystemRuntime(ThreadRoots threads, Clock clock, VolatileClones clones)
 
   @Override
   public MemberDisks disks(Config config) {
-    return new MemberDirectory(config, clock, threads, clones);
+    return new MemberDirectory(config, clock, threads, clones, tier);
   }
 
   @Override

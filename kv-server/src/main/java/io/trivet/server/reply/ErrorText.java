@@ -68,6 +68,11 @@ public enum ErrorText {
   PATTERN_TOO_LONG("ERR pattern is too long: the limit is %s bytes, and %s between two asterisks"),
   LOADING("LOADING Redis is loading the dataset in memory"),
   COLD_READ_FAILED("ERR reading the key from disk failed: %s"),
+  TIER_DOWN("TIERDOWN the value is in the object store, which is unavailable. See kv tier status"),
+  TIER_CORRUPT(
+      "TIERCORRUPT the value is missing or corrupt in the object store. Run kv tier verify"),
+  TIER_OFF("ERR this node has no tier-to"),
+  TIER_FAILED("TIERDOWN %s"),
   COLD_KEYS_DO_NOT_STAY(
       "ERR the keys of this command leave memory as fast as they are read from disk: raise"
           + " maxmemory"),

@@ -22,6 +22,7 @@ import io.trivet.server.view.StopControl;
 import io.trivet.server.view.StorageFacts;
 import io.trivet.server.view.TrafficFacts;
 import io.trivet.server.view.UpgradeGate;
+import io.trivet.storage.tier.Tier;
 import io.trivet.storage.time.Clock;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,8 @@ public record ServerParts(
     GroupAccess group,
     @Nullable ClusterAccess cluster,
     RunningShards runningShards,
-    DebugControl debugging)
+    DebugControl debugging,
+    @Nullable Tier tier)
     implements ServerAccess {
 
   /// The same server with other clients.
@@ -78,6 +80,7 @@ public record ServerParts(
         server.group(),
         server.cluster(),
         server.runningShards(),
-        server.debugging());
+        server.debugging(),
+        server.tier());
   }
 }

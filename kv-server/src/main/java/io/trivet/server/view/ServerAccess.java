@@ -5,6 +5,7 @@ import io.trivet.server.config.Config;
 import io.trivet.server.crossshard.host.RunningShards;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.script.Scripts;
+import io.trivet.storage.tier.Tier;
 import io.trivet.storage.time.Clock;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,9 @@ public interface ServerAccess {
 
   /// The commit protocols of the primaries on this node. Without a cluster, there is only shard 0.
   RunningShards runningShards();
+
+  /// Null without `tier-to`.
+  @Nullable Tier tier();
 
   /// Switches for tests.
   DebugControl debugging();

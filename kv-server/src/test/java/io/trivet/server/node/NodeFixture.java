@@ -231,7 +231,8 @@ public final class NodeFixture implements AutoCloseable {
             group,
             cluster,
             new RunningShards(),
-            new FakeDebug(clock));
+            new FakeDebug(clock),
+            null);
     shared = shared(table, pause, recorder);
     dispatcher = new Dispatcher(shared, home, new OwnedTxn(keyspace, log.appender()));
     keyListeners = new KeyListeners(access.channels(), cluster, loop, watermark, () -> mayWrite);

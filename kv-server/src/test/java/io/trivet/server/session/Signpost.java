@@ -84,7 +84,8 @@ public final class Signpost {
             group,
             cluster,
             new RunningShards(),
-            unasked());
+            unasked(),
+            null);
     CommitWatermark watermark = new CommitWatermark(0, ReleasePermit.ALWAYS);
     this.session =
         new Session(

@@ -319,7 +319,7 @@ public final class CheckpointSource {
       if (open != null) {
         return open.order;
       }
-      boolean isWhole = isFromStart && next == DONE;
+      boolean isWhole = isFromStart && next == DONE && !keyspace.deferred().hasSlot(table.slot());
       sink.storedKeys(
           table.space().id(),
           table.slot(),

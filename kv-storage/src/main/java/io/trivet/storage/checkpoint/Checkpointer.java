@@ -4,6 +4,7 @@ import io.trivet.storage.cold.Residence;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.key.DatabaseMap;
 import io.trivet.storage.key.Slot;
+import io.trivet.storage.keyspace.DeferredKeys;
 import io.trivet.storage.keyspace.DroppedSlots;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.PendingTransfers;
@@ -14,6 +15,7 @@ import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.HighestVersion;
+import io.trivet.storage.store.RemoteReads;
 import io.trivet.storage.store.SpilledBatch;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreException;
@@ -109,6 +111,7 @@ public final class Checkpointer {
   private final RuleHistory ruleHistory;
   private final PendingTransfers transfers;
   private final StagingBacklog staging;
+  private final DeferredKeys deferred;
   private final DroppedRows droppedRows;
   private final CheckpointRequests requests = new CheckpointRequests();
   private final CheckpointMeter meter;
@@ -119,6 +122,10 @@ public final class Checkpointer {
   private volatile CheckpointManifest manifest;
   private volatile CheckpointReport lastReport;
   private volatile long storedSequence;
+
+  /// What the last checkpoint has written, apart from deferred keys.
+  private volatile long writtenSequence;
+
   private volatile long spareDiskBytes = Long.MAX_VALUE;
   private volatile long reclaimUntilNs;
   private volatile boolean awaitsCommit;
@@ -134,6 +141,9 @@ public final class Checkpointer {
   private boolean isSettleAwaited;
   private long settleDueNs;
   private long nextRedo;
+  private long nextWritten;
+  private volatile long deferredProgress;
+  private boolean keepsRedo;
   private SlotSpan nextSlots = SlotSpan.ALL;
   private DatabaseMap databases = new DatabaseMap(0, List.of(), List.of());
   private List<Integer> buried = List.of();
@@ -177,6 +187,7 @@ public final class Checkpointer {
     this.droppedSlots = keyspace.droppedSlots();
     this.ruleHistory = keyspace.ruleHistory();
     this.transfers = keyspace.transfers();
+    this.deferred = keyspace.deferred();
     this.staging = keyspace.stagingBacklog();
     this.droppedRows = new DroppedRows(this.store);
     this.meter = new CheckpointMeter(clock);
@@ -354,7 +365,9 @@ public final class Checkpointer {
   }
 
   private long unsavedBytes() {
-    return log.committedSequence() - redoSequence();
+    return log.committedSequence()
+        - Math.max(redoSequence(), deferred.isEmpty() ? 0 : writtenSequence)
+        + (deferred.isEmpty() ? 0 : deferred.progress() - deferredProgress);
   }
 
   private boolean isDue() {
@@ -387,13 +400,17 @@ public final class Checkpointer {
     storedSequence = Math.max(storedSequence, HighestVersion.read(store));
     log.makeDurable();
     // Before the databases: every change of them below it must show.
-    nextRedo = Math.max(redoSequence(), log.stableSequence());
+    nextWritten = Math.max(redoSequence(), log.stableSequence());
+    keepsRedo = !deferred.isEmpty();
+    deferredProgress = deferred.progress();
+    nextRedo = keepsRedo ? redoSequence() : nextWritten;
     return transfers.hasPending() ? drainTransfers(Phase.SETTLE) : settle();
   }
 
   private Step drainTransfers(Phase then) throws StoreException {
     byte[] rows = {StoreKey.ROW};
-    PinnedRows pinned = new PinnedRows(store.cursor(rows, StoreKey.behind(rows)));
+    PinnedRows pinned =
+        new PinnedRows(store.with(RemoteReads.STUB).cursor(rows, StoreKey.behind(rows)));
     source.drainTransfers(pinned, options.lockBytes(), batch);
     afterTransfers = then;
     return next(Phase.COPY);
@@ -431,9 +448,12 @@ public final class Checkpointer {
   /// Chooses the spaces whose end lies before the redo sequence: those of now, or, if a database
   /// was flushed this very moment, those of the checkpoint before, whose manifest had to be stable.
   private void buryDeadSpaces() {
+    if (keepsRedo) {
+      dying = List.of();
+    }
     boolean isBeforeRedo = databases.version() <= nextRedo;
     buried = isBeforeRedo ? databases.deadSpaces() : dying;
-    List<Integer> later = isBeforeRedo ? List.of() : databases.deadSpaces();
+    List<Integer> later = isBeforeRedo || keepsRedo ? List.of() : databases.deadSpaces();
     dying = later.stream().filter(space -> !buried.contains(space)).toList();
     if (isBeforeRedo && !buried.isEmpty()) {
       storedSequence = Math.max(storedSequence, databases.version()); // no cut brings them back
@@ -496,9 +516,7 @@ public final class Checkpointer {
   }
 
   private Step write() throws StoreException {
-    if (batch.rowVersion() > manifest.rowVersion()) {
-      extendManifest();
-    }
+    requireRowVersion(batch.rowVersion());
     if (!writeStrings()) {
       return Step.WORKED;
     }
@@ -533,10 +551,14 @@ public final class Checkpointer {
     return transfers.hasPending() ? drainTransfers(Phase.EXPIRIES) : next(Phase.EXPIRIES);
   }
 
-  /// In a batch of its own, because a start reads the manifest before it finishes a spilled batch.
-  private void extendManifest() throws StoreException {
+  /// Raises the manifest's format if necessary; not during a step of another thread. It takes a
+  /// batch of its own, because a start reads the manifest before it finishes a spilled batch.
+  public void requireRowVersion(int version) throws StoreException {
+    if (version <= manifest.rowVersion()) {
+      return;
+    }
     StoreBatch row = new StoreBatch();
-    CheckpointManifest extended = manifest.withRowVersion(batch.rowVersion());
+    CheckpointManifest extended = manifest.withRowVersion(version);
     extended.write(row);
     store.write(row);
     manifest = extended;
@@ -597,15 +619,18 @@ public final class Checkpointer {
 
   private Step publish() throws IOException {
     CheckpointManifest next =
-        new CheckpointManifest(
-            manifest.hashSeed(),
-            nextRedo,
-            log.epochOf(nextRedo),
-            log.lastEpoch(),
-            databases.spaces(),
-            nextSlots,
-            manifest.rowVersion(),
-            ruleHistory.at(nextRedo));
+        keepsRedo
+            ? manifest
+            : new CheckpointManifest(
+                manifest.hashSeed(),
+                nextRedo,
+                log.epochOf(nextRedo),
+                log.lastEpoch(),
+                databases.spaces(),
+                nextSlots,
+                manifest.rowVersion(),
+                ruleHistory.at(nextRedo));
+    nextRedo = next.redoSequence();
     next.write(batch.rows());
     noteStored(databases.version());
     store.write(batch.rows());
@@ -615,8 +640,13 @@ public final class Checkpointer {
     staging.checkpointCompleted();
     CheckpointReport report = meter.report(nextRedo);
     long lasting = Math.max(0, report.entries() - 2 * meter.deletions());
-    pace.completed(nextRedo - redoSequence(), report.bytes(), source.takeChanges(), lasting);
+    pace.completed(
+        nextWritten - Math.max(redoSequence(), Math.min(writtenSequence, nextWritten)),
+        report.bytes(),
+        source.takeChanges(),
+        lasting);
     manifest = next;
+    writtenSequence = nextWritten;
     ruleHistory.prune(nextRedo);
     lastReport = report;
     listener.completed(report);

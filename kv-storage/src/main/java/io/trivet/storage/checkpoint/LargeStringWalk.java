@@ -4,6 +4,7 @@ import io.trivet.storage.cold.Residence;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.EntryRow;
+import io.trivet.storage.store.RemoteReads;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
@@ -27,7 +28,7 @@ final class LargeStringWalk {
   private int pendingEnds = 1;
 
   LargeStringWalk(CheckpointStore store, Residence residence) {
-    this.store = store;
+    this.store = store.with(RemoteReads.STUB);
     this.residence = residence;
   }
 

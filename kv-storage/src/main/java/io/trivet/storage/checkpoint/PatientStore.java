@@ -1,6 +1,7 @@
 package io.trivet.storage.checkpoint;
 
 import io.trivet.storage.store.CheckpointStore;
+import io.trivet.storage.store.RemoteReads;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
@@ -108,6 +109,12 @@ final class PatientStore implements CheckpointStore {
   @Override
   public StoreCursor cursor(byte[] from, byte[] to) throws StoreException {
     return store.cursor(from, to);
+  }
+
+  /// Only for reads.
+  @Override
+  public CheckpointStore with(RemoteReads mode) {
+    return store.with(mode);
   }
 
   @Override

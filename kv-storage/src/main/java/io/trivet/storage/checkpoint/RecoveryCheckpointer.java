@@ -40,7 +40,11 @@ public record RecoveryCheckpointer(CheckpointOptions options, Clock clock)
       throw e;
     }
     long stored = checkpointer.redoSequence();
-    Invariant.check(stored == sequence, "incomplete checkpoint in recovery", stored, sequence);
+    Invariant.check(
+        stored == sequence || !keyspace.deferred().isEmpty(),
+        "incomplete checkpoint in recovery",
+        stored,
+        sequence);
     return checkpointer.manifest();
   }
 

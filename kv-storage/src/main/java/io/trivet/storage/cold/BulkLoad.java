@@ -2,10 +2,12 @@ package io.trivet.storage.cold;
 
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.DeferredKeys;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.store.TierException;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Loads many cold keys at a time, side by side.
 ///
@@ -37,6 +40,7 @@ public final class BulkLoad {
   private final StoredEntries prefetched;
   private final Executor executor;
   private final Clock clock;
+  private @Nullable DeferredKeys deferred;
   private long loadedKeys;
 
   /// The threads that load, for an owner who ends them.
@@ -57,10 +61,17 @@ public final class BulkLoad {
       Keyspace keyspace, CheckpointStore store, ReadRoom room, Executor executor, Clock clock) {
     this.residence = new Residence(keyspace);
     this.room = room;
+    this.deferred = keyspace.deferred();
     this.entries = new StoredEntries(store, residence, room);
     this.prefetched = new StoredEntries(store, residence, new PrefetchRoom(keyspace));
     this.executor = executor;
     this.clock = clock;
+  }
+
+  /// Lets [#whileCold] fail on a remote value that it cannot read, instead of deferring its key.
+  public BulkLoad withoutDeferral() {
+    deferred = null;
+    return this;
   }
 
   /// Keys that were looked for.
@@ -107,6 +118,10 @@ public final class BulkLoad {
           application.run();
           return;
         } catch (ColdMissException e) {
+          if (deferred != null && e.keys().stream().anyMatch(deferred::contains)) {
+            throw TierException.unavailable(
+                "a split or a change of the placement rules needs a remote value");
+          }
           if (kept.isEmpty()) {
             makeRoom.run();
             awaitRoom();
@@ -147,7 +162,10 @@ public final class BulkLoad {
         () -> {
           try {
             pause.goOn();
-            from.load(piece, nowMs);
+            from.load(
+                piece,
+                nowMs,
+                key -> from.equals(prefetched) || (deferred != null && deferred.add(key)));
           } catch (StoreException e) {
             if (!(e.getCause() instanceof MemoryFullException)) {
               throw new CompletionException(e);

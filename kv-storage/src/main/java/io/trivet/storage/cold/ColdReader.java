@@ -7,14 +7,18 @@ import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.EntryRow;
+import io.trivet.storage.store.RemoteReads;
+import io.trivet.storage.store.RemoteRowException;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.store.TierException;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// Threads: any. The queue has a bound, at which [#load] refuses.
 public final class ColdReader implements ColdKeys, AutoCloseable {
 
+  private static final int REMOTE_THREADS = 64;
+
   private final Keyspace keyspace;
   private final StoredEntries entries;
   private final StoredEntries intoFreeRoom;
@@ -37,8 +43,14 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
   private final LongConsumer durations;
   private final ReadPool pool;
   private final ColdLoad.Source source;
+
+  /// Takes over the requests that meet a remote value, so that local reads never queue behind them.
+  private final ColdLoad.@Nullable Source remote;
+
   private final LongAdder loadedKeys = new LongAdder();
   private final AtomicInteger queuedKeys = new AtomicInteger();
+  private final Semaphore backgroundLoads = new Semaphore(REMOTE_THREADS / 4);
+  private @Nullable ColdReader background;
 
   /// Hears that a request is done. Threads: one of the reader's; must not block.
   @FunctionalInterface
@@ -71,22 +83,30 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
     this.clock = clock;
     this.maxQueuedKeys = maxQueuedKeys;
     this.pool = new ReadPool("cold-read", clock);
-    this.source =
-        new ColdLoad.Source(
-            pool,
-            new RunningReads(),
-            new PartialLoads(),
-            store,
-            entries,
-            new Residence(keyspace),
-            room,
-            clock,
-            loadedKeys);
+    this.source = source(pool, store.with(RemoteReads.REFUSE), room);
+    this.remote = store.isTiered() ? source(new ReadPool("remote-read", clock), store, room) : null;
+  }
+
+  private ColdLoad.Source source(ReadPool threads, CheckpointStore view, ReadRoom room) {
+    Residence residence = new Residence(keyspace);
+    return new ColdLoad.Source(
+        threads,
+        new RunningReads(),
+        new PartialLoads(),
+        view,
+        new StoredEntries(view, residence, room),
+        residence,
+        room,
+        clock,
+        loadedKeys);
   }
 
   /// Starts the first reading thread; more follow when reads need them.
   public void start(ReaderThreads threads, ThreadFactory factory) {
     pool.start(threads, factory);
+    if (remote != null) {
+      remote.pool().start(ReaderThreads.fixed(REMOTE_THREADS), factory);
+    }
   }
 
   /// Loads keys in the background; `completion` is called when memory knows all of them. A key may
@@ -120,11 +140,37 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
           durations.accept(clock.monotonicNs() - queuedNs);
           completion.done(failure);
         };
-    if (!pool.offer(new ColdLoad(source, keys, maxBytes, dequeue, measured))) {
-      dequeue.run();
+    Completion local =
+        failure -> {
+          if (remote != null && failure instanceof RemoteRowException) {
+            offer(remote, keys, maxBytes, () -> {}, measured);
+          } else {
+            measured.done(failure == null && hasDeferred(keys) ? deferredFailure() : failure);
+          }
+        };
+    offer(source, keys, maxBytes, dequeue, local);
+    return true;
+  }
+
+  private static void offer(
+      ColdLoad.Source from,
+      List<ColdKey> keys,
+      long maxBytes,
+      Runnable onBegin,
+      Completion completion) {
+    if (!from.pool().offer(new ColdLoad(from, keys, maxBytes, onBegin, completion))) {
+      onBegin.run();
       completion.done(ColdLoad.closing());
     }
-    return true;
+  }
+
+  private boolean hasDeferred(List<ColdKey> keys) {
+    return !keyspace.deferred().isEmpty()
+        && keys.stream().anyMatch(key -> !key.isGuess() && keyspace.deferred().contains(key));
+  }
+
+  private static TierException deferredFailure() {
+    return TierException.unavailable("the key has changes that wait for its remote value");
   }
 
   private boolean mayQueue(int queued, int count) {
@@ -133,18 +179,46 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
 
   /// A preloader on this reader's threads.
   public KeyPreloader preloader(BooleanSupplier hasSpareMemory) {
-    return new KeyPreloader(keyspace, intoFreeRoom, pool, clock, loadedKeys, hasSpareMemory);
+    StoredEntries withValues =
+        new StoredEntries(store, store, new Residence(keyspace), new PrefetchRoom(keyspace));
+    return new KeyPreloader(
+        keyspace,
+        withValues,
+        remote == null ? pool : remote.pool(),
+        clock,
+        loadedKeys,
+        hasSpareMemory);
   }
 
   /// Loads keys one after another on the caller's thread, which is never an event loop.
   public void loadNow(List<ColdKey> keys) throws StoreException {
+    if (hasDeferred(keys)) {
+      throw deferredFailure();
+    }
     entries.load(keys, clock.wallMs());
     loadedKeys.add(keys.size());
   }
 
+  /// Lets [#loadIfRoom] pass a remote key to another reader and return false, instead of failing
+  /// (O7).
+  public void fetchInBackground(ColdReader reader) {
+    background = reader;
+  }
+
   /// Loads a key on this thread if memory has room for it as it is; returns whether it had.
   public boolean loadIfRoom(ColdKey key) throws StoreException {
-    return loadIfRoom(key, intoFreeRoom);
+    try {
+      return loadIfRoom(key, intoFreeRoom);
+    } catch (RemoteRowException e) {
+      if (background == null) {
+        throw e;
+      }
+      if (backgroundLoads.tryAcquire()
+          && !background.load(List.of(key), _ -> backgroundLoads.release())) {
+        backgroundLoads.release();
+      }
+      return false;
+    }
   }
 
   private boolean loadIfRoom(ColdKey key, StoredEntries source) throws StoreException {
@@ -170,6 +244,8 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
   private boolean loadHeld(ColdKey key, ReadRoom room) {
     try {
       return loadIfRoom(key, new StoredEntries(store, new Residence(keyspace), room));
+    } catch (TierException _) {
+      return false; // the miss rolls the transaction back, and its load reports the error
     } catch (StoreException e) {
       throw new UncheckedIOException(e);
     }
@@ -249,5 +325,9 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
   public void close() {
     source.partial().close();
     pool.close();
+    if (remote != null) {
+      remote.partial().close();
+      remote.pool().close();
+    }
   }
 }

@@ -120,15 +120,21 @@ public final class Residence {
       Space space = keyspace.databases().space(database);
       SlotTable table = keyspace.tableIfAny(slot, space);
       long hash = KeyHash.of(address, length, keyspace.hashSeed());
-      if (table == null
-          || table.isComplete()
-          || table.find(address, length, hash) != SlotTable.ABSENT) {
+      if (table == null || (table.isComplete() && !keyspace.deferred().isEnabled())) {
+        return null;
+      }
+      int cell = table.find(address, length, hash);
+      boolean lacksValue =
+          keyspace.deferred().isEnabled()
+              && cell != SlotTable.ABSENT
+              && ColdRow.is(table.record(cell));
+      if (!lacksValue && (table.isComplete() || cell != SlotTable.ABSENT)) {
         return null;
       }
       byte[] key = new byte[length];
       Native.copyOut(address, key, 0, length);
       int departures = keyspace.departures().of(hash);
-      return new ColdKey(space.id(), slot, Bytes.of(key), departures, false, List.of(), true);
+      return new ColdKey(space.id(), slot, Bytes.of(key), departures, lacksValue, List.of(), true);
     } finally {
       keyspace.locks().unlock(slot);
     }

@@ -87,7 +87,7 @@ final class StoredBlocks {
     }
     List<byte @Nullable []> values = new ArrayList<>(rows.size());
     for (byte[] row : rows) {
-      values.add(pinned.read(row));
+      values.add(pinned.read(store, row));
     }
     return values;
   }

@@ -5,10 +5,13 @@ import io.trivet.storage.page.RowSource;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.EntryRow;
+import io.trivet.storage.store.RemoteReads;
+import io.trivet.storage.store.RemoteRowException;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.store.StoredRows;
+import io.trivet.storage.store.TierException;
 import io.trivet.storage.table.ColdRow;
 import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.LoadedString;
@@ -24,6 +27,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Entries as the store has them.
@@ -33,11 +37,21 @@ import org.jspecify.annotations.Nullable;
 final class StoredEntries {
 
   private final CheckpointStore store;
+
+  /// The view for keys whose values nobody has asked for.
+  private final CheckpointStore lookups;
+
   private final Residence residence;
   private final ReadRoom room;
   private final StoredBlocks blocks;
 
   StoredEntries(CheckpointStore store, Residence residence, ReadRoom room) {
+    this(store, store.with(RemoteReads.REFUSE), residence, room);
+  }
+
+  StoredEntries(
+      CheckpointStore store, CheckpointStore lookups, Residence residence, ReadRoom room) {
+    this.lookups = lookups;
     this.store = store;
     this.residence = residence;
     this.room = room;
@@ -46,13 +60,24 @@ final class StoredEntries {
 
   /// Brings keys into memory, or the knowledge that there are none.
   void load(List<ColdKey> keys, long nowMs) throws StoreException {
+    load(keys, nowMs, _ -> false);
+  }
+
+  /// @param maySkip is asked about each key whose remote value cannot be read
+  void load(List<ColdKey> keys, long nowMs, Predicate<ColdKey> maySkip) throws StoreException {
     long unseenBytes = 0;
     for (ColdKey key : keys) {
       if (unseenBytes >= ReadRoom.Part.BYTES_AT_ONCE) {
         unseenBytes = 0;
         room.goOn();
       }
-      unseenBytes += key.blocks().isEmpty() ? loadEntry(key, nowMs) : loadBlocks(key);
+      try {
+        unseenBytes += key.blocks().isEmpty() ? loadEntry(key, nowMs) : loadBlocks(key);
+      } catch (TierException e) {
+        if (!maySkip.test(key)) {
+          throw e;
+        }
+      }
     }
   }
 
@@ -67,7 +92,20 @@ final class StoredEntries {
       return 0;
     }
     byte[] row = rowOf(key);
-    byte[] value = store.get(row);
+    byte[] value;
+    try {
+      value = (key.withValue() ? store : lookups).get(row);
+    } catch (RemoteRowException remote) {
+      if (key.withValue()) {
+        throw remote;
+      }
+      residence.install(
+          key,
+          coldString(
+              read(key, remote.start()), ColdRow.encode(remote.length() - EntryRow.HEADER_BYTES)),
+          nowMs);
+      return remote.start().length;
+    }
     EntryRow entry = value == null ? null : EntryRow.read(value);
     if (entry != null && (entry.isInPieces() || entry.kind().isExpanded())) {
       // A key that has been in memory meanwhile may be in the middle of a spilled batch.
@@ -317,6 +355,10 @@ final class StoredEntries {
     try {
       boolean isRow = cursor.seek(prefix);
       while (isRow && startsWith(cursor.key(), prefix)) {
+        if (decoder.isStream() && cursor.isRemote()) { // its blocks are read when they are needed
+          isRow = cursor.next(prefix, RowsDecoder.afterStreamBlocks());
+          continue;
+        }
         byte[] row = cursor.key();
         byte[] value = cursor.value();
         part.add((long) row.length - prefix.length + value.length);

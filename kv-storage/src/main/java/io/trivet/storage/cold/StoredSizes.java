@@ -27,7 +27,7 @@ record StoredSizes(CheckpointStore store, int space, int slot) {
       return start.stringLength();
     }
     if (!start.kind().isExpanded()) {
-      return (long) cursor.value().length - EntryRow.HEADER_BYTES;
+      return (long) cursor.valueLength() - EntryRow.HEADER_BYTES;
     }
     if (start.isInPages()) {
       return ofPages(key);
@@ -62,7 +62,7 @@ record StoredSizes(CheckpointStore store, int space, int slot) {
     int count = 0;
     try (StoreCursor rows = store.cursor(prefix, StoreKey.behind(prefix))) {
       for (; count < SAMPLE_ROWS && rows.next(); count++) {
-        bytes += (long) rows.key().length - prefix.length + rows.value().length;
+        bytes += (long) rows.key().length - prefix.length + rows.valueLength();
       }
     }
     return bytes / Math.max(1, count);

@@ -305,12 +305,12 @@ final class SlotDigester implements AutoCloseable {
       return true;
     }
 
-    private static RowSource<StoreException> rows(InRows each, StoreCursor cursor) {
+    private RowSource<StoreException> rows(InRows each, StoreCursor cursor) {
       Paged paged = each.paged;
       PinnedRows pinned = paged == null ? null : paged.address().pinned();
       return paged == null || pinned == null
           ? new CursorRows(cursor, each.rowPrefix.array())
-          : name -> pinned.read(paged.address().row(name));
+          : name -> pinned.read(store, paged.address().row(name));
     }
 
     private void requireElements(InRows each, int found) throws StoreException {

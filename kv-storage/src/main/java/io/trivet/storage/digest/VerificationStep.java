@@ -28,6 +28,7 @@ public final class VerificationStep implements AutoCloseable {
   private final OwnedTxn txn;
   private final GroupLog log;
   private final Clock clock;
+  private final boolean isTiered;
   private final SlotDigester digester;
   private final Queue<Verification> wanted = new ConcurrentLinkedQueue<>();
   private final AtomicLong progress = new AtomicLong();
@@ -41,12 +42,18 @@ public final class VerificationStep implements AutoCloseable {
     this.txn = txn;
     this.log = log;
     this.clock = clock;
+    this.isTiered = store.isTiered();
     this.digester = new SlotDigester(keyspace, store);
   }
 
   /// Works on this one when those before it have ended. Each caller has one at a time.
   public void begin(Verification next) {
-    wanted.add(next);
+    if (isTiered) {
+      next.fail(
+          "digests would read all remote values, so they are off with tier-to. Use kv tier verify");
+    } else {
+      wanted.add(next);
+    }
   }
 
   /// Whether there is something to do.

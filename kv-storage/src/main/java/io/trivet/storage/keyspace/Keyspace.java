@@ -49,6 +49,7 @@ public final class Keyspace {
   private final Databases databases;
   private final NativePages nativePages = new NativePages(this);
   private final PageShare pageShare = new PageShare(this);
+  private final DeferredKeys deferred = new DeferredKeys(this);
   private final PendingTransfers transfers = new PendingTransfers();
   private final StagingBacklog stagingBacklog = new StagingBacklog();
   private final Departures departures = new Departures();
@@ -250,6 +251,10 @@ public final class Keyspace {
 
   public PendingTransfers transfers() {
     return transfers;
+  }
+
+  public DeferredKeys deferred() {
+    return deferred;
   }
 
   /// What staging has added since the last checkpoint.

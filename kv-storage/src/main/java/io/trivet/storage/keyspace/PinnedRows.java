@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import java.util.Arrays;
@@ -20,7 +21,12 @@ public final class PinnedRows {
   }
 
   /// The value of a row, or null.
-  public synchronized byte @Nullable [] read(byte[] row) throws StoreException {
+  public byte @Nullable [] read(CheckpointStore view, byte[] row) throws StoreException {
+    byte[] stored = stored(row);
+    return stored == null ? null : view.resolve(row, stored);
+  }
+
+  private synchronized byte @Nullable [] stored(byte[] row) throws StoreException {
     return cursor.seek(row) && Arrays.equals(cursor.key(), row) ? cursor.value() : null;
   }
 

@@ -1,6 +1,7 @@
 package io.trivet.storage.member;
 
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.gc.HolderFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ public final class CloneInstall {
   /// Finishes an adoption or a deletion that a crash has interrupted. Afterwards the directory has
   /// a clone, or data, or neither.
   public static void recover(Path member) throws IOException {
-    RealDisk.deleteAt(member.resolve(DISCARDED));
+    HolderFile.deleteAndRelease(member.resolve(DISCARDED));
     if (Files.exists(member.resolve(ADOPTED))) {
       adopt(member);
     }
@@ -78,11 +79,11 @@ public final class CloneInstall {
   /// Deletes the clone, or what a crash has left of it; that is durable on return.
   public static void discard(Path member) throws IOException {
     Path discarded = member.resolve(DISCARDED);
-    RealDisk.deleteAt(discarded);
+    HolderFile.deleteAndRelease(discarded);
     if (Files.exists(clonePath(member))) {
       Files.move(clonePath(member), discarded, StandardCopyOption.ATOMIC_MOVE);
       RealDisk.at(member).syncDirectory();
-      RealDisk.deleteAt(discarded);
+      HolderFile.deleteAndRelease(discarded);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.trivet.storage.member;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.frame.CorruptFrameException;
+import io.trivet.storage.gc.HolderFile;
 import io.trivet.storage.log.EpochTable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -127,7 +128,7 @@ public final class CorruptCopy {
 
   /// The mark goes last: what a crash leaves must not look like a copy worth keeping.
   private static void delete(Path copy) throws IOException {
-    RealDisk.deleteAt(copy.resolve(ImageInstall.CHECKPOINT));
+    HolderFile.deleteAndRelease(copy.resolve(ImageInstall.CHECKPOINT));
     RealDisk.deleteAt(copy.resolve(ImageInstall.WAL));
     RealDisk.deleteAt(copy);
   }

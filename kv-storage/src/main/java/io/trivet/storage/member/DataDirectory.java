@@ -3,6 +3,7 @@ package io.trivet.storage.member;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.gc.HolderFile;
 import io.trivet.storage.platform.SystemCalls;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreFile;
@@ -176,7 +177,7 @@ public final class DataDirectory implements Folders, ImagePlace {
 
   @Override
   public void delete(String name) throws IOException {
-    RealDisk.deleteAt(path.resolve(name));
+    HolderFile.deleteAndRelease(path.resolve(name));
   }
 
   @Override

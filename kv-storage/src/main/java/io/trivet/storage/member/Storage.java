@@ -23,16 +23,22 @@ import io.trivet.storage.log.LogAppender;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.memory.MemoryShare;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.pack.TieredStore;
 import io.trivet.storage.replay.Recovery;
 import io.trivet.storage.replay.Standby;
 import io.trivet.storage.replay.StandbyApplier;
 import io.trivet.storage.replay.StartReport;
 import io.trivet.storage.replay.StartRoom;
 import io.trivet.storage.store.CheckpointStore;
+import io.trivet.storage.store.RemoteReads;
 import io.trivet.storage.store.RocksHome;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreFigures;
 import io.trivet.storage.thread.Partitions;
+import io.trivet.storage.tier.CopyTier;
+import io.trivet.storage.tier.Tier;
+import io.trivet.storage.tier.TieredCopy;
+import io.trivet.storage.tier.Tiering;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.upkeep.Defragmenter;
@@ -98,6 +104,8 @@ public final class Storage implements AutoCloseable {
   private @Nullable UpkeepThreads upkeepThreads;
   private volatile @Nullable VerificationStep verification;
   private volatile boolean isLogAnew;
+  private Tiering tiering = Tiering.NONE;
+  private volatile @Nullable CopyTier copyTier;
   private boolean isClosed;
 
   /// The work that no client waits for, and who does it.
@@ -140,7 +148,7 @@ public final class Storage implements AutoCloseable {
     this.coldReader =
         new ColdReader(
             recovery.keyspace(),
-            recovery.store(),
+            recovery.store().with(RemoteReads.CACHE),
             evictor,
             clock,
             options.maxQueuedKeys(),
@@ -170,6 +178,18 @@ public final class Storage implements AutoCloseable {
       RandomGenerator random,
       StorageListener listener)
       throws IOException {
+    return open(path, options, Tiering.NONE, clock, random, listener);
+  }
+
+  /// The same for data that may have remote values.
+  public static Storage open(
+      Path path,
+      StorageOptions options,
+      Tiering tiering,
+      Clock clock,
+      RandomGenerator random,
+      StorageListener listener)
+      throws IOException {
     DataDirectory directory = DataDirectory.open(path, listener);
     StorageSignals signals = new StorageSignals(listener);
     Recovery recovery = null;
@@ -187,7 +207,10 @@ public final class Storage implements AutoCloseable {
               image == ImageOutcome.INSTALLED
                   ? options.log().withForceTruncate(false)
                   : options.log(),
-              signals.watch(new RocksHome(directory.checkpoint(), options.rocks())),
+              TieredStore.in(
+                  signals.watch(new RocksHome(directory.checkpoint(), options.rocks())),
+                  tiering.reader(),
+                  tiering.tier() != null),
               options.databases(),
               options.encodingLimits(),
               random::nextLong,
@@ -201,6 +224,7 @@ public final class Storage implements AutoCloseable {
       Storage storage =
           new Storage(
               options, clock, random, listener, directory, image, disk, recovery, standbyLoaders);
+      storage.tiering = tiering;
       signals.storage(storage);
       return storage;
     } finally {
@@ -294,6 +318,15 @@ public final class Storage implements AutoCloseable {
 
   public LinkRetention linkRetention() {
     return linkRetention;
+  }
+
+  public Tiering tiering() {
+    return tiering;
+  }
+
+  /// Null without `tier-to`, and before [#start].
+  public @Nullable CopyTier copyTier() {
+    return copyTier;
   }
 
   public Evictor evictor() {
@@ -443,6 +476,27 @@ public final class Storage implements AutoCloseable {
     if (recovery.isLogAnew()) {
       checkpointNow(FIRST_CHECKPOINT_MS);
     }
+    Tier tier = tiering.tier();
+    if (tier != null && store() instanceof TieredStore tiered) {
+      Path directory = incomingDirectory().resolveSibling(ImageInstall.CHECKPOINT);
+      CopyTier copy =
+          new CopyTier(
+              tier,
+              new TieredCopy(
+                  tiering.shard(),
+                  directory,
+                  tiered,
+                  keyspace(),
+                  log(),
+                  made.checkpointer,
+                  made.checkpoints,
+                  committedSequence,
+                  standby::isPrimary,
+                  diskReserve::spareBytes,
+                  listener::checkpointCorrupt));
+      copyTier = copy;
+      copy.start(threads);
+    }
   }
 
   /// In place of [#start]: the caller makes the steps of all of that, and loads cold keys by
@@ -469,7 +523,9 @@ public final class Storage implements AutoCloseable {
     VerificationStep digests =
         new VerificationStep(keyspace(), shared.txn(), log(), recovery.store(), clock);
     verification = digests;
-    ColdReader expiryReader = new ColdReader(keyspace(), recovery.store(), clock, 1);
+    ColdReader expiryReader =
+        new ColdReader(keyspace(), store().with(RemoteReads.REFUSE), clock, 1);
+    expiryReader.fetchInBackground(coldReader);
     Housekeeping turn =
         new Housekeeping(
             evictor,
@@ -731,6 +787,10 @@ public final class Storage implements AutoCloseable {
 
   private void stopThreads() {
     try {
+      CopyTier tier = copyTier;
+      if (tier != null) {
+        tier.stop();
+      }
       HousekeepingThread housekeeping = housekeepingThread;
       if (housekeeping != null) {
         housekeeping.stop();

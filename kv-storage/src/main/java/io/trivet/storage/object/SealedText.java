@@ -22,7 +22,12 @@ public final class SealedText {
 
   /// Begins a text.
   public SealedText(String kind) {
-    line("trivet-" + kind, FORMAT);
+    this(kind, FORMAT);
+  }
+
+  /// The same with lines that a reader of an earlier format must not ignore.
+  public SealedText(String kind, int format) {
+    line("trivet-" + kind, format);
   }
 
   /// Adds a line.
@@ -46,6 +51,13 @@ public final class SealedText {
   /// @throws RepositoryException if it is damaged, or of another format
   public static <T> T read(String kind, String key, byte[] bytes, Parser<T> parser)
       throws IOException {
+    return read(kind, FORMAT, key, bytes, parser);
+  }
+
+  /// The same for a kind that has two formats.
+  public static <T> T read(
+      String kind, int newestFormat, String key, byte[] bytes, Parser<T> parser)
+      throws IOException {
     String all = new String(bytes, StandardCharsets.UTF_8);
     String body = all.substring(0, all.lastIndexOf('\n' + SEAL) + 1);
     if (!all.equals(sealed(body)) || !body.startsWith("trivet-" + kind + " ")) {
@@ -53,9 +65,11 @@ public final class SealedText {
     }
     List<List<String>> lines = body.lines().map(line -> List.of(line.split(" ", -1))).toList();
     String format = lines.getFirst().get(1);
-    if (!format.equals(Integer.toString(FORMAT))) {
+    if (!format.equals(Integer.toString(FORMAT))
+        && !format.equals(Integer.toString(newestFormat))) {
       throw new RepositoryException(
-          "%s has format %s, and this version reads %d: use a newer version", key, format, FORMAT);
+          "%s has format %s, and this version reads %d: use a newer version",
+          key, format, newestFormat);
     }
     try {
       return parser.parse(lines.subList(1, lines.size()));

@@ -5,6 +5,7 @@ import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.effect.StringPutReader;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.DeferredKeys;
 import io.trivet.storage.txn.EffectEditor;
 import io.trivet.storage.txn.Entry;
 import io.trivet.storage.txn.OwnedTxn;
@@ -17,6 +18,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Applies logged frames to a keyspace: at recovery, and on a standby.
@@ -108,6 +111,30 @@ public final class EffectApplier {
   /// @param accessedAtMs when the keys count as used, milliseconds since 1970; 0: not at all
   /// @throws ColdMissException if an entry must be loaded first; nothing was applied then
   void apply(long sequence, long accessedAtMs, Iterable<EffectRecord> effects) {
+    DeferredKeys deferred = txn.keyspace().deferred();
+    if (deferred.isEmpty()) {
+      applyAll(sequence, accessedAtMs, effects);
+      return;
+    }
+    deferred.lock().lock();
+    try {
+      deferred.prepare(effects);
+      applyAll(sequence, accessedAtMs, only(effects, effect -> !deferred.covers(effect)));
+      only(effects, deferred::covers)
+          .forEach(effect -> deferred.skipped(sequence, effect, replacesValue(effect)));
+    } finally {
+      deferred.lock().unlock();
+    }
+  }
+
+  /// Some effects, which are decoded again for each iteration.
+  static Iterable<EffectRecord> only(
+      Iterable<EffectRecord> effects, Predicate<EffectRecord> isWanted) {
+    return () -> StreamSupport.stream(effects.spliterator(), false).filter(isWanted).iterator();
+  }
+
+  /// The same regardless of [DeferredKeys].
+  void applyAll(long sequence, long accessedAtMs, Iterable<EffectRecord> effects) {
     editor.begin(sequence, accessedAtMs);
     lock(effects);
     try {

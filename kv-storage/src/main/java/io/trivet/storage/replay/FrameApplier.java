@@ -65,7 +65,7 @@ public final class FrameApplier implements AutoCloseable {
   ///   was applied then
   /// @throws CorruptEffectException if the payload is none
   public boolean apply(long sequence, long wallTimeMs, long address, int bytes) {
-    if (put.read(address, bytes)) {
+    if (keyspace.deferred().isEmpty() && put.read(address, bytes)) {
       strings.apply(sequence, wallTimeMs);
       if (put.space() == TransactionRecords.SPACE && keyspace.recordListener() != null) {
         reportRecords(decoded(address, bytes));

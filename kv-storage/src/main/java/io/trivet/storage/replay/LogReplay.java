@@ -153,7 +153,7 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
   private void applyLarge(long sequence, long address, int payloadBytes) throws IOException {
     finish();
     try {
-      if (put.read(address, payloadBytes)) {
+      if (txn.keyspace().deferred().isEmpty() && put.read(address, payloadBytes)) {
         EffectRecord.PutString head =
             new EffectRecord.PutString(
                 put.space(),

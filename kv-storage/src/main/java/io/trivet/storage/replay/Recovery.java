@@ -82,6 +82,7 @@ public record Recovery(
       Keyspace keyspace = keyspace(databases, store, manifest);
       made = keyspace;
       keyspace.limits(limits);
+      keyspace.deferred().enable(store.mayDefer());
       long storedSequence = restore(keyspace, store, manifest);
       long openNs = clock.monotonicNs();
       keyspace.room((bytes, isCollection) -> room.isFor(keyspace, bytes, isCollection));

@@ -150,7 +150,10 @@ final class ReplayNeeds implements AutoCloseable {
 
   /// What the store has of the key that this effect is the first to change.
   private Replaced replaced(EffectRecord effect, SlotTable table) {
-    boolean isKnown = isAtStart && table.recoveredSequence() != SlotTable.UNKNOWN;
+    boolean isKnown =
+        isAtStart
+            && !keyspace.deferred().hasSlot(table.slot())
+            && table.recoveredSequence() != SlotTable.UNKNOWN;
     return isKnown && effect instanceof EffectRecord.PutString put
         ? put.replaced()
         : Replaced.ANYTHING;

@@ -201,6 +201,7 @@ public final class Standby {
       Set<Integer> unwritten,
       StartRoom room)
       throws IOException {
+    keyspace.deferred().lock().lock();
     try {
       BulkLoad reads =
           new BulkLoad(keyspace, store, room.forReads(keyspace, clock), loaders, clock);
@@ -209,6 +210,8 @@ public final class Standby {
     } catch (StoreException e) {
       throw new IOException(
           "frames after sequence " + sequence + " were only partly rolled back", e);
+    } finally {
+      keyspace.deferred().lock().unlock();
     }
   }
 

@@ -14,12 +14,14 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogReader;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.store.CheckpointStore;
+import io.trivet.storage.store.TierException;
 import io.trivet.storage.thread.Partitions;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Brings a standby's keyspace up to its own log, batch by batch, whether what is there is
@@ -49,6 +51,8 @@ public final class StandbyApplier {
       return new Options(256 << 10, threads, 128);
     }
   }
+
+  private static final long TIER_RETRY_NS = 200_000_000;
 
   private final Keyspace keyspace;
   private final GroupLog log;
@@ -218,7 +222,10 @@ public final class StandbyApplier {
 
   /// Returns the bytes of the frames that it has applied, which may be none.
   private int applyInParallel(long frames, int bytes) {
-    int applied = parallel == null || replay != null ? 0 : parallel.apply(position, frames, bytes);
+    int applied =
+        parallel == null || replay != null || !keyspace.deferred().isEmpty()
+            ? 0
+            : parallel.apply(position, frames, bytes);
     position += applied;
     return applied;
   }
@@ -237,7 +244,11 @@ public final class StandbyApplier {
     }
     endReplay();
     if (payloadBytes > 0 && EffectType.isDigest(Native.getByte(payload))) {
-      compare(sequence, payload, payloadBytes);
+      if (!keyspace
+          .deferred()
+          .isEnabled()) { // an outage of the object store must not look like a difference
+        compare(sequence, payload, payloadBytes);
+      }
       return false;
     }
     try {
@@ -256,9 +267,24 @@ public final class StandbyApplier {
   private void applyCold(long sequence, long wallTimeMs, long payload, int bytes)
       throws IOException {
     try {
-      loads.whileCold(() -> applier.apply(sequence, wallTimeMs, payload, bytes), () -> {});
+      while (!tryCold(() -> applier.apply(sequence, wallTimeMs, payload, bytes))) {
+        LockSupport.parkNanos(TIER_RETRY_NS);
+      }
     } catch (CorruptEffectException e) {
       throw LogReplay.unreadable(sequence, e);
+    }
+  }
+
+  /// Returns false if the frame can be neither applied nor deferred until the object store answers.
+  private boolean tryCold(Runnable application) throws IOException {
+    try {
+      loads.whileCold(application, () -> {});
+      return true;
+    } catch (TierException e) {
+      if (!keyspace.deferred().isEnabled()) {
+        throw e;
+      }
+      return false;
     }
   }
 

@@ -91,6 +91,7 @@ final class Truncation {
         appliedSequence,
         (end, epoch, wallTimeMs, address, bytes) -> note(end, new EffectSequence(address, bytes)));
     named.addAll(keyspace.transfers().discard());
+    named.addAll(keyspace.deferred().rollBack());
     String cut = log.truncateAfter(sequence);
     keyspace.nativePages().freeDeferred(); // the housekeeping stands still
     keyspace.droppedSlots().beginTruncation();

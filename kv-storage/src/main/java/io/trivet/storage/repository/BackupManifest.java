@@ -4,6 +4,7 @@ import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.object.Chunk;
 import io.trivet.storage.object.SealedText;
+import io.trivet.storage.pack.PackInfo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,9 @@ public record BackupManifest(
 
   private static final String KIND = "backup";
 
+  /// An earlier release would ignore the packs, and prune them.
+  private static final int FORMAT_WITH_PACKS = 2;
+
   /// The part of one shard: an image, and the log from its redo sequence to the cut.
   ///
   /// @param number 0 without a cluster
@@ -41,11 +45,26 @@ public record BackupManifest(
       List<Chunk> log,
       long sequence,
       @Nullable FrameMark last,
-      @Nullable SlotSpan slots) {
+      @Nullable SlotSpan slots,
+      List<PackInfo> packs) {
+    /// One without remote values.
+    public Shard(
+        int number,
+        ImageManifest image,
+        List<List<Chunk>> files,
+        List<Chunk> log,
+        long sequence,
+        @Nullable FrameMark last,
+        @Nullable SlotSpan slots) {
+      this(number, image, files, log, sequence, last, slots, List.of());
+    }
 
-    /// Of its files and its log.
+    /// Of its files, its log and its packs.
     public long bytes() {
-      return image.totalBytes() + sequence - image.redoSequence();
+      return image.totalBytes()
+          + sequence
+          - image.redoSequence()
+          + packs.stream().mapToLong(PackInfo::bytes).sum();
     }
   }
 
@@ -69,12 +88,16 @@ public record BackupManifest(
     for (Shard shard : shards) {
       shard.files.forEach(all::addAll);
       all.addAll(shard.log);
+      shard.packs.forEach(pack -> all.add(pack.chunk()));
     }
     return all;
   }
 
   byte[] encode() throws IOException {
-    SealedText text = new SealedText(KIND);
+    SealedText text =
+        shards.stream().allMatch(shard -> shard.packs.isEmpty())
+            ? new SealedText(KIND)
+            : new SealedText(KIND, FORMAT_WITH_PACKS);
     if (!origin.isEmpty()) {
       text.line("origin", origin);
     }
@@ -92,13 +115,14 @@ public record BackupManifest(
       for (int i = 0; i < shard.files.size(); i++) {
         text.line("file " + shard.image.files().get(i).name(), sums(shard.files.get(i)));
       }
+      shard.packs.forEach(pack -> pack.write(text));
       text.line("log", sums(shard.log));
     }
     return text.seal();
   }
 
   static BackupManifest decode(String id, String key, byte[] bytes) throws IOException {
-    return SealedText.read(KIND, key, bytes, lines -> parse(id, lines));
+    return SealedText.read(KIND, FORMAT_WITH_PACKS, key, bytes, lines -> parse(id, lines));
   }
 
   private static BackupManifest parse(String id, List<List<String>> lines) throws IOException {
@@ -135,7 +159,8 @@ public record BackupManifest(
         chunks(SealedText.words(lines, "log")),
         Long.parseLong(SealedText.word(lines, "sequence")),
         frame.isEmpty() ? null : FrameMark.parse(frame.getFirst()),
-        slots.isEmpty() ? null : SlotSpan.parse(slots.getFirst()));
+        slots.isEmpty() ? null : SlotSpan.parse(slots.getFirst()),
+        PackInfo.allIn(lines));
   }
 
   private static Object[] sums(List<Chunk> chunks) {

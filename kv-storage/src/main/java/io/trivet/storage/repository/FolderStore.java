@@ -5,6 +5,7 @@ import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.object.ObjectStore;
 import io.trivet.storage.platform.FileCalls;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -70,6 +71,17 @@ public final class FolderStore implements ObjectStore {
     try {
       return Files.readAllBytes(root.resolve(key));
     } catch (NoSuchFileException absent) {
+      return null;
+    }
+  }
+
+  @Override
+  public byte @Nullable [] get(String key, int offset, int length) throws IOException {
+    try (FileChannel file = FileChannel.open(root.resolve(key))) {
+      return Channels.newInputStream(file.position(offset)).readNBytes(length);
+    } catch (NoSuchFileException _) {
+      requireRoot();
+      requireKnownFolders();
       return null;
     }
   }

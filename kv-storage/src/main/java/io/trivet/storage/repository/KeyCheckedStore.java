@@ -74,6 +74,12 @@ public final class KeyCheckedStore implements ObjectStore {
   }
 
   @Override
+  public byte @Nullable [] get(String key, int offset, int length) throws IOException {
+    checkOnce();
+    return store.get(key, offset, length);
+  }
+
+  @Override
   public SortedMap<String, Long> sizes(String folder) throws IOException {
     checkOnce();
     return store.sizes(folder);

@@ -3,6 +3,9 @@ package io.trivet.storage.repository;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.object.Chunk;
+import io.trivet.storage.pack.PackInfo;
+import io.trivet.storage.pack.PackSource;
+import io.trivet.storage.store.TierException;
 import io.trivet.storage.value.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
@@ -49,6 +52,11 @@ public final class LiveShard implements ShardCopy, AutoCloseable {
     ///
     /// @throws IOException also for an error reply
     List<Bytes> receive() throws IOException;
+
+    /// Opens another connection to the same node.
+    default Connection another() throws IOException {
+      throw new IOException(name() + " has remote values, and this node has no tier-to");
+    }
 
     /// May wait, to limit the rate.
     default void beforeTransfer(int bytes) throws IOException {}
@@ -168,6 +176,21 @@ public final class LiveShard implements ShardCopy, AutoCloseable {
   /// The bytes `[from, to)` of a file.
   public InputStream file(int index, long from, long to) {
     return stream(from, to, at -> send("READ", index, at, Math.min(PIECE_BYTES, to - at)));
+  }
+
+  @Override
+  public PackSource packSource() {
+    return new LivePacks(primary);
+  }
+
+  @Override
+  public byte[] read(PackInfo pack) throws IOException {
+    primary.beforeTransfer(pack.bytes());
+    byte[] content = LivePacks.read(primary, pack.id(), 0, pack.bytes());
+    if (!Chunk.of(content).equals(pack.chunk())) {
+      throw TierException.corrupt(pack.id().toString());
+    }
+    return content;
   }
 
   /// A chunk of a file, as the primary reads it.

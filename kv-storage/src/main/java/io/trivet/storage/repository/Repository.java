@@ -166,7 +166,8 @@ public final class Repository {
     store.delete(key(chunk));
   }
 
-  private byte[] get(Chunk chunk) throws IOException {
+  /// The verified bytes of a chunk.
+  public byte[] get(Chunk chunk) throws IOException {
     byte[] bytes = store.get(key(chunk));
     if (bytes == null || !Chunk.of(bytes).equals(chunk)) {
       throw new RepositoryException(
@@ -176,7 +177,7 @@ public final class Repository {
     return bytes;
   }
 
-  private static String key(Chunk chunk) {
+  static String key(Chunk chunk) {
     return CHUNKS + "/" + chunk.sha256();
   }
 }

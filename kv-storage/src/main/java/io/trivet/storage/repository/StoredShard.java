@@ -2,11 +2,17 @@ package io.trivet.storage.repository;
 
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.image.ImageManifest;
+import io.trivet.storage.object.Chunk;
+import io.trivet.storage.pack.PackId;
+import io.trivet.storage.pack.PackInfo;
+import io.trivet.storage.pack.PackSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A shard at a recovery point: a backup's part, and the archived WAL that leads on from it. After
@@ -59,6 +65,21 @@ record StoredShard(
   @Override
   public InputStream file(int index) {
     return repository.read(source.files().get(index));
+  }
+
+  @Override
+  public PackSource packSource() {
+    Map<PackId, Chunk> chunks =
+        source.packs().stream().collect(Collectors.toMap(PackInfo::id, PackInfo::chunk));
+    return (pack, offset, length) ->
+        chunks.containsKey(pack)
+            ? repository.store().get(Repository.key(chunks.get(pack)), offset, length)
+            : null;
+  }
+
+  @Override
+  public byte[] read(PackInfo pack) throws IOException {
+    return repository.get(pack.chunk());
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
 import io.trivet.storage.member.StorageOptions;
 import io.trivet.storage.store.StoreFullException;
+import io.trivet.storage.tier.Tiering;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,12 +120,20 @@ public final class RunningClone implements AutoCloseable {
       CheckpointCopy copy = source.copyCheckpoint(DataDirectory.incoming(folder), Long.MAX_VALUE);
       pin = copy.pin();
       requireEpoch(source.log().lastEpoch(), epoch);
+      source.tiering().acquire(DataDirectory.incoming(folder));
       new ImageMark(0, copy.redoSequence(), copy.endSequence(), copy.epochs())
           .write(RealDisk.at(DataDirectory.incoming(folder)));
       Failure failure = new Failure();
       int databases = new CheckpointSource(source.keyspace()).databases().spaces().size();
       StorageOptions options = options(source, Math.max(databases, source.options().databases()));
-      Storage storage = Storage.open(folder, options, clock, new SplittableRandom(epoch), failure);
+      Storage storage =
+          Storage.open(
+              folder,
+              options,
+              Tiering.readOnly(source.tiering().reader()),
+              clock,
+              new SplittableRandom(epoch),
+              failure);
       LogFollower follower = start(storage, threads);
       return new RunningClone(source, epoch, committedSequence, follower, pin, failure);
     } catch (IOException | RuntimeException e) {

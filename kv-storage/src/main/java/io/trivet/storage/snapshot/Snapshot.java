@@ -4,6 +4,8 @@ import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.member.DataDirectory;
+import io.trivet.storage.pack.PackReader;
+import io.trivet.storage.pack.TieredStore;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Reads what a [SnapshotMaker] has made: straight from the store, so that a walk holds one part of
 /// one value in memory, however much there is.
@@ -49,8 +52,16 @@ public final class Snapshot implements AutoCloseable {
 
   /// Opens the snapshot in a folder on which no node has run since it was made.
   public static Snapshot open(Path folder) throws IOException {
+    return open(folder, null);
+  }
+
+  /// The same with a reader of its remote values.
+  public static Snapshot open(Path folder, @Nullable PackReader packs) throws IOException {
     CheckpointStore store =
-        new RocksHome(DataDirectory.checkpoint(folder), SnapshotSettings.rocks()).open();
+        TieredStore.wrap(
+            new RocksHome(DataDirectory.checkpoint(folder), SnapshotSettings.rocks()).open(),
+            packs,
+            false);
     try {
       return new Snapshot(folder, store, CheckpointManifest.read(store));
     } catch (IOException e) {
@@ -59,8 +70,18 @@ public final class Snapshot implements AutoCloseable {
     }
   }
 
+  @Nullable PackReader packs() {
+    return store instanceof TieredStore tiered ? tiered.rows().reader() : null;
+  }
+
   Path folder() {
     return folder;
+  }
+
+  /// Records the `tier-to` that has its packs, for a node that starts on the folder.
+  public void setTierLocation(String location) throws IOException {
+    ((TieredStore) store).rows().setLocation(location);
+    store.flush();
   }
 
   /// It shows every frame up to this one, and no other.
@@ -220,6 +241,9 @@ public final class Snapshot implements AutoCloseable {
   @Override
   public void close() throws IOException {
     store.close();
+    if (store instanceof TieredStore tiered) {
+      tiered.rows().reader().release();
+    }
   }
 
   private void walk(
@@ -231,6 +255,11 @@ public final class Snapshot implements AutoCloseable {
       throws IOException {
     try (StoreCursor rows = rowsOf(StoreKey.ENTRY, space)) {
       while (rows.next()) {
+        EntryRow start =
+            store.isTiered() ? EntryRow.read(rows.valueStart(EntryRow.START_BYTES)) : null;
+        if (start != null && !isShown.test(start.kind())) {
+          continue;
+        }
         byte[] row = rows.key();
         EntryRow entry = EntryRow.read(rows.value());
         if (entry == null || row.length < StoreKey.ENTRY_KEY_AT) {

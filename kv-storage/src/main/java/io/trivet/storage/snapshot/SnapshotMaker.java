@@ -15,10 +15,13 @@ import io.trivet.storage.member.ImageMark;
 import io.trivet.storage.member.SlotTrim;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
+import io.trivet.storage.pack.PackCatalog;
+import io.trivet.storage.pack.PackReader;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.RocksHome;
 import io.trivet.storage.store.StoreFile;
+import io.trivet.storage.tier.Tiering;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +29,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Makes a [Snapshot] in a folder, as a standby would that nobody reads from.
 ///
@@ -104,7 +108,7 @@ public final class SnapshotMaker implements AutoCloseable {
     long sequence = committedSequence.getAsLong();
     ImageMark mark = new ImageMark(0, copy.redoSequence(), copy.endSequence(), copy.epochs());
     try (LogPin _ = copy.pin();
-        SnapshotMaker maker = begin(folder, mark, settings);
+        SnapshotMaker maker = begin(folder, mark, settings.withPacks(source.tiering().reader()));
         LogReader frames = source.log().reader(copy.redoSequence(), LogFollower.BATCH_BYTES)) {
       for (int bytes; (bytes = frames.read(sequence)) > 0; maker.follower.apply()) {
         for (int at = 0; at < bytes; at += FrameDescriptor.length(frames.address() + at)) {
@@ -121,8 +125,28 @@ public final class SnapshotMaker implements AutoCloseable {
   /// @throws io.trivet.storage.disk.DirectoryLockedException if a node runs there
   public static Snapshot ofStopped(Path source, Path folder, SnapshotSettings settings)
       throws IOException {
+    return ofStopped(source, folder, settings, _ -> null);
+  }
+
+  /// Opens the packs at a `tier-to`.
+  @FunctionalInterface
+  public interface PackLocator {
+    @Nullable PackReader at(String location) throws IOException;
+  }
+
+  /// The same for a member that may have remote values.
+  public static Snapshot ofStopped(
+      Path source, Path folder, SnapshotSettings settings, PackLocator locator) throws IOException {
     DataDirectory.copy(source, folder);
-    try (SnapshotMaker maker = open(folder, manifest(DataDirectory.checkpoint(folder)), settings)) {
+    CheckpointManifest stored;
+    PackReader packs;
+    try (CheckpointStore opened =
+        new RocksHome(DataDirectory.checkpoint(folder), SnapshotSettings.rocks()).open()) {
+      stored = CheckpointManifest.read(opened);
+      PackCatalog catalog = new PackCatalog(opened);
+      packs = catalog.packs().isEmpty() ? null : locator.at(catalog.location());
+    }
+    try (SnapshotMaker maker = open(folder, stored, settings.withPacks(packs))) {
       return maker.finish();
     }
   }
@@ -136,7 +160,11 @@ public final class SnapshotMaker implements AutoCloseable {
       throws IOException {
     Path folder = snapshot.folder();
     snapshot.close();
-    try (SnapshotMaker maker = open(folder, manifest(DataDirectory.checkpoint(folder)), settings)) {
+    try (SnapshotMaker maker =
+        open(
+            folder,
+            manifest(DataDirectory.checkpoint(folder)),
+            settings.withPacks(snapshot.packs()))) {
       Storage storage = maker.beginOwnEpoch();
       DraftApplier.apply(storage, drafts, settings.clock().wallMs());
       maker.sequence = storage.log().appendedSequence();
@@ -158,6 +186,7 @@ public final class SnapshotMaker implements AutoCloseable {
         Storage.open(
             folder,
             settings.storage(stored.spaces().size()),
+            Tiering.readOnly(settings.packs()),
             settings.clock(),
             new SplittableRandom(stored.hashSeed()), // only chooses what leaves memory
             new StorageListener() {});
@@ -250,7 +279,7 @@ public final class SnapshotMaker implements AutoCloseable {
           "a snapshot of sequence %d ends at %d".formatted(sequence, storedSequence));
     }
     close();
-    return Snapshot.open(folder);
+    return Snapshot.open(folder, storage.tiering().reader());
   }
 
   /// The slots that were found equal to digests in the log; all of those after [#finish].

@@ -2,6 +2,8 @@ package io.trivet.storage.store;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /// The port to the sorted store that holds the checkpoint: RocksDB, or a model of it in
@@ -29,6 +31,27 @@ public interface CheckpointStore extends AutoCloseable {
   /// The rows with keys in `[from, to)` as they are now.
   StoreCursor cursor(byte[] from, byte[] to) throws StoreException;
 
+  /// The same store with another treatment of remote values than [RemoteReads#FETCH].
+  default CheckpointStore with(RemoteReads mode) {
+    return this;
+  }
+
+  /// The value of a row that was read with [RemoteReads#STUB].
+  default byte[] resolve(byte[] key, byte[] row) throws StoreException {
+    return row;
+  }
+
+  /// Whether it may have remote values.
+  default boolean isTiered() {
+    return false;
+  }
+
+  /// Whether a replay may continue without a remote value, because a running node will fetch it
+  /// later.
+  default boolean mayDefer() {
+    return false;
+  }
+
   /// Writes a batch; it may be used again.
   void write(StoreBatch batch) throws StoreException;
 
@@ -48,6 +71,19 @@ public interface CheckpointStore extends AutoCloseable {
   /// Lets the store tidy up in the background from now on. Before, it leaves the processors to the
   /// start.
   void compact() throws StoreException;
+
+  /// Frees the space of flushed rows in `[from, to]` that were overwritten, in the background. Any
+  /// thread may ask, for one range at a time.
+  ///
+  /// @return false if it has to be repeated, as when the disk was too full
+  default Future<Boolean> compactRange(byte[] from, byte[] to) throws StoreException {
+    return CompletableFuture.completedFuture(true);
+  }
+
+  /// The size of its current files, without blobs that are known to be garbage.
+  default long usedBytes() throws StoreException {
+    return figures().fileBytes();
+  }
 
   /// Takes [#compact] back; what is running goes on.
   default void stopCompacting() throws StoreException {}

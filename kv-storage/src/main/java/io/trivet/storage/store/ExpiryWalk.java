@@ -21,7 +21,7 @@ public final class ExpiryWalk {
 
   /// @param hashOrder gives the position of a key among the rows of its slot
   public ExpiryWalk(CheckpointStore store, ToLongFunction<Bytes> hashOrder) {
-    this.store = store;
+    this.store = store.with(RemoteReads.STUB);
     this.hashOrder = hashOrder;
   }
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -356,6 +357,33 @@ final class RocksStore implements CheckpointStore {
   }
 
   @Override
+  public Future<Boolean> compactRange(byte[] from, byte[] to) throws StoreException {
+    enter();
+    try {
+      Future<Boolean> done = tombstones.requestRange(from, to);
+      adjustPace();
+      return done;
+    } catch (RocksDBException e) {
+      throw failure(directory, "start of compaction", e);
+    } finally {
+      leave();
+    }
+  }
+
+  @Override
+  public long usedBytes() throws StoreException {
+    enter();
+    try {
+      BlobTotals blobs = BlobTotals.of(database);
+      return blobs.tableBytes() + blobs.bytes() - blobs.garbageBytes();
+    } catch (RocksDBException e) {
+      throw failure(directory, "read", e);
+    } finally {
+      leave();
+    }
+  }
+
+  @Override
   public void stopCompacting() throws StoreException {
     tombstones.enable(false);
     enter();
@@ -385,7 +413,10 @@ final class RocksStore implements CheckpointStore {
 
   private void adjustPace() throws RocksDBException {
     long level0Files = Long.parseLong(database.getProperty("rocksdb.num-files-at-level0"));
-    pace().adjust(database.getLongProperty(DUE_BYTES), level0Files);
+    pace()
+        .adjust(
+            database.getLongProperty(DUE_BYTES),
+            tombstones.hasRange() ? Long.MAX_VALUE : level0Files);
   }
 
   CompactionPace pace() {

@@ -127,7 +127,7 @@ public final class RowCopy {
   private boolean scan(CheckpointStore store, StoreBatch part, long bytes) throws StoreException {
     byte[] end = StoreKey.behind(sourceRow(new byte[0]));
     byte[] from = sourceRow(last == null ? new byte[0] : Arrays.copyOf(last, last.length + 1));
-    try (StoreCursor rows = store.cursor(from, end)) {
+    try (StoreCursor rows = store.with(RemoteReads.STUB).cursor(from, end)) {
       while (rows.next()) {
         byte[] name = nameOf(rows.key());
         put(part, name, rows.value());
@@ -158,7 +158,7 @@ public final class RowCopy {
 
   private byte @Nullable [] readable(CheckpointStore store, byte[] name) throws StoreException {
     try {
-      return store.get(sourceRow(name));
+      return store.with(RemoteReads.STUB).get(sourceRow(name));
     } catch (CorruptStoreException _) {
       return null; // the store has reported it
     }

@@ -1,6 +1,7 @@
 package io.trivet.storage.store;
 
 import java.util.Arrays;
+import java.util.function.BiConsumer;
 
 /// Changes of rows that become visible and durable together, in the order in which they were added.
 ///
@@ -46,7 +47,7 @@ public final class StoreBatch {
   }
 
   /// The batch of these bytes; the caller gives the array away.
-  static StoreBatch of(byte[] encoded) {
+  public static StoreBatch of(byte[] encoded) {
     StoreBatch batch = new StoreBatch();
     batch.bytes = encoded;
     batch.size = encoded.length;
@@ -151,6 +152,23 @@ public final class StoreBatch {
     for (int i = 0; i < Integer.BYTES; i++) {
       bytes[COUNT_AT + i] = (byte) (count >>> (Byte.SIZE * i));
     }
+  }
+
+  /// Shows the key and value of each put.
+  public void forEachPut(BiConsumer<byte[], byte[]> puts) {
+    forEach(
+        new Visitor() {
+          @Override
+          public void put(byte[] key, byte[] value) {
+            puts.accept(key, value);
+          }
+
+          @Override
+          public void delete(byte[] key) {}
+
+          @Override
+          public void deleteRange(byte[] from, byte[] to) {}
+        });
   }
 
   /// Shows all changes in order.

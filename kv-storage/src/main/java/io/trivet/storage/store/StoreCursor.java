@@ -34,7 +34,17 @@ public interface StoreCursor extends AutoCloseable {
   byte[] key();
 
   /// The value of the row; the caller owns the array.
-  byte[] value();
+  byte[] value() throws StoreException;
+
+  /// Whether [#value] needs the object store.
+  default boolean isRemote() throws StoreException {
+    return false;
+  }
+
+  /// The length of [#value], without fetching it.
+  default int valueLength() throws StoreException {
+    return value().length;
+  }
 
   /// The value of the row, of a longer one the first `most` bytes; the caller owns the array.
   byte[] valueStart(int most);

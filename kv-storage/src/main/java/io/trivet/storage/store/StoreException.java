@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// The checkpoint store could not do what was asked: the disk is full or failing, or the directory
 /// cannot be used. What was written before the last flush may be lost.
 public sealed class StoreException extends IOException
-    permits CorruptStoreException, StoreFullException {
+    permits CorruptStoreException, RemoteRowException, StoreFullException, TierException {
 
   @Serial private static final long serialVersionUID = 1;
 

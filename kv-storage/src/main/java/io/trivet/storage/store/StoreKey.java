@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///  piece    's' | space u32 | slot u16 | key length u32 | key | version u64 | offset u32
 ///  expiry   't' | expires at, ms u64 | space u32 | slot u16 | key
 ///  count    'c' | space u32 | slot u16
+///  tier     'a' and 'b', see `PackCatalog`
 ///  manifest 'm'
 ///  recovery 'u', see [ProvisionalSequence]
 ///  highest  'v', see [HighestVersion]

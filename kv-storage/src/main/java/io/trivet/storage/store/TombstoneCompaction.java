@@ -2,16 +2,22 @@ package io.trivet.storage.store;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.LevelMetaData;
@@ -47,6 +53,8 @@ final class TombstoneCompaction implements AutoCloseable {
   /// [CompactionPace] does not limit reads of blobs, so a collection pauses between its batches.
   private static final long COPIED_BYTES_PER_POLL = 1 << 20;
 
+  private static final long RANGE_JOB_BYTES = 2 * RocksSettings.BASE_LEVEL_BYTES;
+
   private final RocksDB database;
   private final LongSupplier freeBytes;
   private final ExecutorService threads;
@@ -56,8 +64,16 @@ final class TombstoneCompaction implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile boolean isEnabled;
   private volatile boolean isEager;
+  private volatile @Nullable Range range;
   private volatile boolean isCompacting;
   private double copiedShare; // the compacting thread's
+
+  private record Range(Bytes from, Bytes to, CompletableFuture<Boolean> done) {
+    boolean overlaps(SstFileMetaData file) {
+      return Arrays.compareUnsigned(file.smallestKey(), to.array()) <= 0
+          && Arrays.compareUnsigned(file.largestKey(), from.array()) >= 0;
+    }
+  }
 
   TombstoneCompaction(RocksDB database, LongSupplier freeBytes, ThreadFactory factory) {
     this.database = database;
@@ -83,6 +99,19 @@ final class TombstoneCompaction implements AutoCloseable {
   void requestCollection() {
     isCollectionRequested.set(true);
     start();
+  }
+
+  /// See [CheckpointStore#compactRange]. RocksDB's own `compactRange` would queue behind other
+  /// stores, and ignore the free space.
+  Future<Boolean> requestRange(byte[] from, byte[] to) {
+    Range wanted = new Range(Bytes.of(from), Bytes.of(to), new CompletableFuture<>());
+    range = wanted;
+    start();
+    return wanted.done;
+  }
+
+  boolean hasRange() {
+    return range != null;
   }
 
   /// Whether all requests are served.
@@ -173,7 +202,80 @@ final class TombstoneCompaction implements AutoCloseable {
     return Math.max(MIN_FREE_BYTES, free / 2);
   }
 
+  /// Moves the files that a level has of a range to the next level in use.
+  private boolean moveDown(Range wanted, int level) {
+    List<String> left = new ArrayList<>();
+    database.getColumnFamilyMetaData().levels().get(level).files().stream()
+        .filter(wanted::overlaps)
+        .forEach(file -> left.add(file.fileName()));
+    while (!left.isEmpty() && mayCompact()) {
+      List<LevelMetaData> levels = database.getColumnFamilyMetaData().levels();
+      if (levels.stream()
+          .flatMap(each -> each.files().stream())
+          .anyMatch(file -> file.beingCompacted() && wanted.overlaps(file))) {
+        poll(closed);
+        continue;
+      }
+      int target = targetOf(level, levels);
+      String name = left.removeFirst();
+      for (SstFileMetaData file : levels.get(level).files()) {
+        if (file.fileName().equals(name)
+            && !compact(
+                file,
+                target,
+                narrowFileBytes(level, target, levels),
+                Math.min(MIN_FREE_BYTES, freeBytes.getAsLong() / 4))) {
+          return false;
+        }
+      }
+    }
+    return left.isEmpty();
+  }
+
+  /// Level 0 spans all keys, so it stops above a large level instead of rewriting all of it.
+  private static int targetOf(int level, List<LevelMetaData> levels) {
+    int target = level + 1;
+    while (target < levels.size() - 1 && levels.get(target).files().isEmpty()) {
+      target++;
+    }
+    return level == 0 && target > 1 && levels.get(target).size() > RANGE_JOB_BYTES
+        ? target - 1
+        : target;
+  }
+
+  /// A size at which each new file covers about [#RANGE_JOB_BYTES] of the next level in use.
+  private static long narrowFileBytes(int level, int target, List<LevelMetaData> levels) {
+    long below =
+        levels.stream()
+            .skip(target + 1L)
+            .mapToLong(LevelMetaData::size)
+            .filter(bytes -> bytes > 0)
+            .findFirst()
+            .orElse(0);
+    return Math.clamp(
+        (levels.get(level).size() + levels.get(target).size()) / (1 + below / RANGE_JOB_BYTES),
+        below == 0 ? FILE_BYTES : 64 << 10,
+        FILE_BYTES);
+  }
+
+  private void compactRange(Range wanted) throws RocksDBException {
+    boolean isComplete = true;
+    try {
+      for (int level = 0; level < database.numberLevels() - 1; level++) {
+        isComplete &= moveDown(wanted, level);
+      }
+      collectBlobs(false);
+    } finally {
+      range = null;
+      wanted.done.complete(isComplete);
+    }
+  }
+
   private void collectIfRequested() throws RocksDBException {
+    Range wanted = range;
+    if (wanted != null) {
+      compactRange(wanted);
+    }
     if (isCollectionRequested.getAndSet(false)) {
       collectBlobs(false);
     }

@@ -3,6 +3,7 @@ package io.trivet.storage.store;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,16 @@ public final class WatchedStore implements CheckpointStore {
     if (mayCompact.getAsBoolean()) {
       run(store::compact);
     }
+  }
+
+  @Override
+  public Future<Boolean> compactRange(byte[] from, byte[] to) throws StoreException {
+    return store.compactRange(from, to);
+  }
+
+  @Override
+  public long usedBytes() throws StoreException {
+    return store.usedBytes();
   }
 
   @Override
@@ -203,7 +214,7 @@ public final class WatchedStore implements CheckpointStore {
     }
 
     @Override
-    public byte[] value() {
+    public byte[] value() throws StoreException {
       return rows.value();
     }
 

@@ -397,6 +397,9 @@ final class EntryLookup implements Keyspace.ReadCounts {
     txn.heap().addsEntry();
     entry = entries.add(table, key, keyLength, hash);
     txn.observe(space.assignedSequence());
+    if (!keyspace.deferred().isEmpty()) {
+      refuseDeferred(entry);
+    }
     for (int reads = 0; entry.record() == 0 && !table.isComplete(); reads++) {
       entry.missed();
       read(coldKey(entry, withValue).withMaxRowBytes(maxRowBytes(space)), reads);
@@ -417,6 +420,16 @@ final class EntryLookup implements Keyspace.ReadCounts {
       }
     }
     return entry;
+  }
+
+  /// The load of a deferred key fails, so the command ends like any other that needs the object
+  /// store.
+  private void refuseDeferred(Entry entry) {
+    ColdKey key = coldKey(entry, true);
+    if (!txn.isReplay() && keyspace.deferred().contains(key)) {
+      entry.missed();
+      throw new ColdMissException(key);
+    }
   }
 
   /// The refusal may follow a change of another key, so it needs an undo. A blocked client, which

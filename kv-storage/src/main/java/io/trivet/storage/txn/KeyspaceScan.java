@@ -176,6 +176,7 @@ public final class KeyspaceScan {
 
   /// The same, for a walk that ends before `toSlot`.
   public long scan(long cursor, int toSlot, long count, KeyVisitor visitor) {
+    requireNoDeferredKeys();
     int slot = slotOf(cursor);
     if (isBrief && toSlot - slot > 1 && Math.min(count, space().liveKeys()) > KEYS_AT_ONCE / 2) {
       throw new ScanLimitException(); // before the work is wasted
@@ -216,6 +217,7 @@ public final class KeyspaceScan {
 
   /// Shows a key if it exists, at a cost that does not depend on the size of its slot.
   public void find(Bytes key, KeyVisitor visitor) {
+    requireNoDeferredKeys();
     long order = KeyHash.order(KeyHash.of(key.array(), keyspace.hashSeed()));
     new SlotWalk(keyspace.slotOf(key), order, order + 1, 1)
         .run((other, kind, expiresAtMs) -> {
@@ -244,6 +246,12 @@ public final class KeyspaceScan {
   }
 
   /// Under any slot lock; without one only a hint, because a flush may be under way.
+  private void requireNoDeferredKeys() {
+    if (space().database() >= 0) {
+      keyspace.deferred().requireNone();
+    }
+  }
+
   private Space space() {
     return hiddenSpace != null ? hiddenSpace : keyspace.databases().space(txn.database());
   }
@@ -256,6 +264,7 @@ public final class KeyspaceScan {
 
   /// Shows about `count` keys of one slot, or all if it has no more.
   public void scanSlot(int slot, long count, KeyVisitor visitor) {
+    requireNoDeferredKeys();
     long order = 0;
     for (long shown = 0; shown < count && order < ORDER_END; ) {
       SlotWalk walk = new SlotWalk(slot, order, ORDER_END, count - shown);
@@ -271,6 +280,7 @@ public final class KeyspaceScan {
 
   /// A key of the transaction's database chosen at random, or null if there is none.
   public @Nullable Bytes randomKey(RandomGenerator random) {
+    requireNoDeferredKeys();
     int first = randomSlot(random);
     Bytes key = randomKeyOfFirst(first, Slot.COUNT, random);
     return key != null ? key : randomKeyOfFirst(0, first, random);

@@ -94,6 +94,7 @@ public final class MisplacedKeys implements AutoCloseable {
 
   /// Scans the next keys, unless it [is done][#isDone].
   public synchronized void scanSome() {
+    keyspace.deferred().requireNone();
     if (isDone()) {
       return;
     }

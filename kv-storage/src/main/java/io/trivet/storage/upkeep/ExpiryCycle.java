@@ -8,6 +8,7 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.ExpiryWalk;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.store.TierException;
 import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.txn.OwnedTxn;
 import java.util.ArrayList;
@@ -154,7 +155,11 @@ public final class ExpiryCycle {
     if (key.withValue()) {
       return reader.loadIfRoom(key);
     }
-    reader.loadNow(List.of(key));
+    try {
+      reader.loadNow(List.of(key));
+    } catch (TierException _) {
+      return false; // it is deferred
+    }
     return true;
   }
 }

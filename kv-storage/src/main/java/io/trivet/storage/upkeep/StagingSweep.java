@@ -7,7 +7,9 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
+import io.trivet.storage.store.RemoteRowException;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.store.TierException;
 import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.OwnedTxn;
@@ -83,7 +85,11 @@ public final class StagingSweep {
     for (Bytes name : staged.names(slot)) {
       List<ColdKey> cold = tryRemove(slot, name);
       if (!cold.isEmpty()) {
-        reader.loadNow(cold);
+        try {
+          reader.loadNow(cold);
+        } catch (TierException | RemoteRowException _) {
+          continue; // a deferred key has yet to adopt it
+        }
         var _ = tryRemove(slot, name);
       }
     }

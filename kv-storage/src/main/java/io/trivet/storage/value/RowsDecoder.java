@@ -147,6 +147,10 @@ public final class RowsDecoder {
     return StreamRows.isSummary(row) ? StreamRows.block(StreamRows.base(row)).array() : null;
   }
 
+  public boolean isStream() {
+    return type == ValueType.STREAM;
+  }
+
   /// The name from which on rows are wanted again, if those behind the last one taken are not.
   public @Nullable Bytes skipsTo() {
     return blockBytes < FIRST_BLOCKS_BYTES ? null : StreamRows.BEHIND_BLOCKS;

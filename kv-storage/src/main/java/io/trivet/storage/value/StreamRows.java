@@ -81,7 +81,7 @@ public final class StreamRows {
         : 0;
   }
 
-  static boolean isBlock(byte[] row) {
+  public static boolean isBlock(byte[] row) {
     return row.length > 0 && row[0] == BLOCK;
   }
 

@@ -2,6 +2,7 @@ package io.trivet.storage.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.storage.Interlude;
 import io.trivet.storage.checkpoint.CheckpointListener;
 import io.trivet.storage.checkpoint.CheckpointReport;
 import io.trivet.storage.checkpoint.Checkpointer;
@@ -23,7 +24,11 @@ import io.trivet.storage.log.LogBeginning;
 import io.trivet.storage.log.LogReader;
 import io.trivet.storage.log.LogReceiver;
 import io.trivet.storage.log.LogSyncer;
+import io.trivet.storage.pack.TieredStore;
+import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.ModelStore;
+import io.trivet.storage.store.StoreException;
+import io.trivet.storage.store.TierException;
 import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.History;
@@ -36,6 +41,7 @@ import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /// One life of a standby in one thread, in a random order: a primary puts frames into the log, the
 /// applier applies them, and beside it work checkpointer, eviction and readers, also while one of
@@ -65,6 +71,9 @@ public final class SimStandby {
   private final Checkpointer checkpointer;
   private final CheckpointSteps checkpointSteps;
   private final Workload workload;
+  private final @Nullable SimTier tier;
+  private final DeferredReplay deferredReplay;
+  private Interlude<StoreException> pendingStubs = () -> {};
   private PageEviction pages = new PageEviction();
   private Primary primary;
   private ColdReader primaryReader;
@@ -79,7 +88,7 @@ public final class SimStandby {
   /// A node whose keyspace has everything that the log has.
   ///
   /// @param store where it finds what is not in memory
-  public record Primary(Keyspace keyspace, ModelStore store) {
+  public record Primary(Keyspace keyspace, CheckpointStore store) {
 
     /// One that has seen everything from the beginning.
     public static Primary first() {
@@ -95,6 +104,19 @@ public final class SimStandby {
   /// Recovers.
   public SimStandby(SimDisk disk, ModelStore store, Primary primary, History history, long seed)
       throws IOException {
+    this(disk, store, null, primary, history, seed);
+  }
+
+  /// The same with remote values.
+  SimStandby(
+      SimDisk disk,
+      ModelStore store,
+      @Nullable SimTier tier,
+      Primary primary,
+      History history,
+      long seed)
+      throws IOException {
+    this.tier = tier;
     this.disk = disk;
     this.store = store;
     this.history = history;
@@ -102,21 +124,30 @@ public final class SimStandby {
     this.random = new SplittableRandom(seed);
     this.workload =
         new Workload(random, KEYS, 30).withDueFields().withStringEdits(700).withPagedEdits();
-    this.recovery = SimStart.recover(disk, store, clock);
+    if (tier != null && seed % 2 == 0) {
+      workload.withTransfers();
+    }
+    this.recovery =
+        tier == null
+            ? SimStart.recover(disk, store, clock)
+            : SimStart.recover(
+                disk, tier.over(store, false), clock, StartRooms.checkpointing(clock, seed));
+    this.deferredReplay =
+        new DeferredReplay(keyspace(), recovery.store(), log(), Runnable::run, clock);
     this.epoch = recovery.nextEpoch();
     this.committed = recovery.storedSequence(); // of the rest a start knows nothing
     keyspace().limits(Workload.SMALL);
     this.reader = OwnedTxn.unlogged(keyspace());
     this.residence = new Residence(keyspace());
-    this.coldReader = new ColdReader(keyspace(), store, clock, 1);
+    this.coldReader = new ColdReader(keyspace(), recovery.store(), clock, 1);
     keyspace().coldKeys(coldReader);
     long from = log().appendedSequence();
-    this.loads = new BulkLoad(keyspace(), store, this::run, clock);
+    this.loads = new BulkLoad(keyspace(), recovery.store(), this::run, clock);
     this.applier =
         new StandbyApplier(
             keyspace(),
             log(),
-            store,
+            recovery.store(),
             loads,
             Thread::new,
             from,
@@ -127,7 +158,7 @@ public final class SimStandby {
     this.checkpointer =
         new Checkpointer(
             keyspace(),
-            store,
+            recovery.store(),
             new LogProgress(
                 log(), () -> committed, () -> applier.isWhole() ? applier.appliedSequence() : 0),
             recovery.manifest(),
@@ -188,13 +219,21 @@ public final class SimStandby {
     log().openEpoch(epoch);
     primary.keyspace.epoch(epoch++);
     primary.keyspace.limits(Workload.SMALL);
+    if (tier != null) {
+      primary.keyspace.allowsFormat4(true);
+    }
     try (OwnedTxn writer = new OwnedTxn(primary.keyspace, log().appender());
         VerificationStep verification =
             new VerificationStep(primary.keyspace, writer, log(), primary.store, clock)) {
       primaryReader = new ColdReader(primary.keyspace, primary.store, clock, 1);
-      store.meanwhile(() -> step(writer, verification));
+      if (tier == null) {
+        store.meanwhile(() -> step(writer, verification));
+      }
       for (int i = 0; i < steps; i++) {
         clock.advanceMs(random.nextInt(5));
+        if (tier != null) {
+          tierStep(tier);
+        }
         step(writer, verification);
       }
       store.endMeanwhile();
@@ -232,7 +271,7 @@ public final class SimStandby {
     if (applied <= place) {
       log().truncateAfter(place);
     } else {
-      new Truncation(keyspace(), store, log(), loads, StartRooms.none())
+      new Truncation(keyspace(), recovery.store(), log(), loads, StartRooms.none())
           .run(place, applied, checkpointer.manifest(), checkpointer.giveUp());
       applier.restart(place);
     }
@@ -241,9 +280,13 @@ public final class SimStandby {
     check();
     primary.keyspace.free();
     ModelStore otherStore = store.copy(random.split());
-    Recovery other = SimStart.recover(disk.copy(random.split()), otherStore, clock);
+    Recovery other =
+        SimStart.recover(
+            disk.copy(random.split()),
+            tier == null ? otherStore : tier.over(otherStore, true),
+            clock);
     other.log().abandon();
-    primary = new Primary(other.keyspace(), otherStore);
+    primary = new Primary(other.keyspace(), other.store());
   }
 
   /// Who is primary by now.
@@ -297,6 +340,9 @@ public final class SimStandby {
 
   /// Compares everything with what the applied frames make.
   void check() throws IOException {
+    if (lacksRemoteValues()) {
+      return;
+    }
     KeyspaceModel expected = history.at(applier.appliedSequence());
     new KeyspaceCheck(reader, this::load).equal(expected, clock.wallMs());
     TableAudit.check(keyspace(), applier.appliedSequence(), checkpointSteps.isWaiting());
@@ -331,9 +377,11 @@ public final class SimStandby {
       residence.evictSome(random, clock.wallMs());
       pages.evict(keyspace());
     } else if (choice < 96) {
-      digest(verification);
+      if (tier == null) {
+        digest(verification);
+      }
     } else if (choice < 99) {
-      alone(() -> read(random.nextInt(DATABASES), someKey()));
+      alone(this::readSomeKey);
     } else {
       alone(this::check);
     }
@@ -355,6 +403,51 @@ public final class SimStandby {
     verification.begin(one);
     verification.step(clock.wallMs(), () -> true);
     digests += one.isDone() ? 1 : 0;
+  }
+
+  /// A key may be unavailable, but never out of date.
+  private void readSomeKey() throws IOException {
+    try {
+      read(random.nextInt(DATABASES), someKey());
+    } catch (TierException _) {
+      assertThat(lacksRemoteValues()).as("a reason for TIERDOWN").isTrue();
+    }
+  }
+
+  private boolean lacksRemoteValues() {
+    return tier != null && (tier.isDown() || !keyspace().deferred().isEmpty());
+  }
+
+  private void tierStep(SimTier remote) throws IOException {
+    remote.noteDeferred(keyspace().deferred().names().size());
+    residence.evictSome(random, clock.wallMs());
+    int choice = random.nextInt(200);
+    if (choice < 10) {
+      pendingStubs.run();
+      pendingStubs = remote.upload(store, ((TieredStore) recovery.store()).rows(), random);
+    } else if (choice < 12) {
+      remote.setDown(!remote.isDown());
+    } else if (choice < 18) {
+      deferredReplay.run(
+          checkpointer::redoSequence,
+          Math.min(committed, log().durableSequence()),
+          () -> random.nextInt(400) > 0);
+    } else if (choice < 21) {
+      committed = log().flush();
+      catchUp();
+      checkpointer.makeRoom();
+      for (int i = 0; i < 200 && checkpointer.step() == Checkpointer.Step.WORKED; i++) {}
+    } else if (choice < 40) {
+      readSomeKey();
+    }
+  }
+
+  /// Once the object store answers, one pass must bring every key up to date.
+  void endOutage() throws IOException {
+    tier.setDown(false);
+    deferredReplay.run(checkpointer::redoSequence, 0, () -> true);
+    assertThat(keyspace().deferred().names()).isEmpty();
+    check();
   }
 
   private Bytes someKey() {

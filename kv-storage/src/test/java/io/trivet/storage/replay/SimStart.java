@@ -5,7 +5,7 @@ import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.log.LogOptions;
-import io.trivet.storage.store.ModelStore;
+import io.trivet.storage.store.StoreHome;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
@@ -26,12 +26,12 @@ final class SimStart {
   private SimStart() {}
 
   /// Recovers, with everything to be read where it is missed.
-  static Recovery recover(SimDisk disk, ModelStore store, SettableClock clock) throws IOException {
+  static Recovery recover(SimDisk disk, StoreHome store, SettableClock clock) throws IOException {
     return recover(disk, store, clock, StartRooms.none());
   }
 
   /// The same in a given room.
-  static Recovery recover(SimDisk disk, ModelStore store, SettableClock clock, StartRoom room)
+  static Recovery recover(SimDisk disk, StoreHome store, SettableClock clock, StartRoom room)
       throws IOException {
     Recovery recovered =
         Recovery.run(
@@ -45,7 +45,9 @@ final class SimStart {
             Runnable::run,
             new LogListener() {},
             room);
-    recovered.keyspace().coldKeys(new ColdReader(recovered.keyspace(), store, clock, 1));
+    recovered
+        .keyspace()
+        .coldKeys(new ColdReader(recovered.keyspace(), recovered.store(), clock, 1));
     return recovered;
   }
 }

@@ -7,6 +7,8 @@ import io.trivet.raft.map.MapText;
 import io.trivet.raft.map.PolicySettings;
 import io.trivet.server.command.Answer;
 import io.trivet.server.command.Argument;
+import io.trivet.server.command.Arguments;
+import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
@@ -26,10 +28,13 @@ import io.trivet.server.view.SessionAccess;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.key.Slot;
+import io.trivet.storage.object.Chunk;
+import io.trivet.storage.pack.PackId;
 import io.trivet.storage.repository.FrameMark;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// BACKUP: the steps in which `kv backup` takes a copy of a primary. The copy is the connection's,
@@ -46,6 +51,8 @@ final class Backup {
   private static final Int64Arg FILE = upTo("file", Integer.MAX_VALUE);
   private static final Int64Arg CHUNK = upTo("chunk", Integer.MAX_VALUE);
   private static final Int64Arg OFFSET = upTo("offset", Long.MAX_VALUE);
+  private static final BytesArg PACK = Arguments.bytes("pack");
+  private static final Int64Arg PACK_OFFSET = upTo("offset", Chunk.BYTES);
   private static final Int64Arg TIME = upTo("unix-time-milliseconds", 1L << 48).optional();
   private static final Int64Arg BYTES =
       int64("bytes").between(1, MOST_BYTES, ErrorText.BACKUP_RANGE);
@@ -71,6 +78,13 @@ final class Backup {
               Help.of("BACKUP", "7.2.0", CommandGroup.SERVER),
               step("HOLD", "Holds writes back until the cut, a second at most.", Backup::hold),
               step("OPEN", "Begins a copy, and describes its files.", Backup::open),
+              TierCommand.inBackground(
+                  subcommand(
+                          "PACK",
+                          "Gives bytes of a pack in the object store.",
+                          "O(N) where N is the number of bytes")
+                      .arguments(PACK, PACK_OFFSET, BYTES),
+                  Backup::pack),
               subcommand(
                       "PRIMARIES",
                       "Tells the cluster's map, and who has the data.",
@@ -226,6 +240,19 @@ final class Backup {
     long offset = call.get(OFFSET);
     int bytes = (int) call.get(BYTES);
     return copy -> bulk(copy.read(file, offset, bytes));
+  }
+
+  /// It needs no copy, because an unused pack stays for the delay. A missing one has no bytes.
+  private static TierCommand.Work pack(Call call) {
+    PackId pack = PackId.parse(call.get(PACK).toString());
+    if (pack == null) {
+      throw new CommandError(ErrorText.SYNTAX_ERROR);
+    }
+    int offset = (int) call.get(PACK_OFFSET);
+    int length = (int) call.get(BYTES);
+    return tier ->
+        bulk(
+            Objects.requireNonNullElse(tier.client().get(pack.key(), offset, length), new byte[0]));
   }
 
   /// With a time it needs no copy: that is how standbys learn of a backup.

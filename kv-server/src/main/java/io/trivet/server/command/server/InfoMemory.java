@@ -15,6 +15,7 @@ import io.trivet.server.view.NodeMembers;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
 import io.trivet.server.view.StorageFacts;
+import io.trivet.storage.tier.Tier;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -150,6 +151,10 @@ final class InfoMemory {
     writeStall(text, session);
     backups(text, server.backups());
     links(text, server.runningShards());
+    Tier tier = server.tier();
+    if (tier != null) {
+      TierCommand.describe(text, tier);
+    }
   }
 
   /// The links of all primaries on this node, if there are any.

@@ -42,6 +42,7 @@ public final class ServerCommands {
         Role.SLAVEOF,
         SlowLogGet.SPEC,
         Sync.SYNC,
+        TierCommand.SPEC,
         Time.SPEC,
         Cluster.TRIMSLOTS,
         Upgrade.SPEC,

@@ -1,0 +1,147 @@
+package io.trivet.it.tier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.it.backup.Tool;
+import io.trivet.it.cluster.ProcessCluster;
+import io.trivet.it.group.Patience;
+import io.trivet.it.mirror.TestSite;
+import io.trivet.it.nemesis.Command;
+import io.trivet.it.process.NodeProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Three shards on small volumes, with their values in SeaweedFS. Mounting the volumes needs root.
+@Tag("nemesis")
+final class ClusterTierIT {
+  private static final long VOLUME_BYTES = 128L << 20;
+
+  /// The data, in percent of the three volumes together.
+  private static final int PERCENT = Integer.getInteger("trivet.tier.percent", 500);
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  private Seaweed store;
+  private ProcessCluster cluster;
+  private final List<Path> volumes = new ArrayList<>();
+
+  @BeforeEach
+  void start() throws IOException {
+    store = new Seaweed(folder.resolve("store"));
+    cluster = cluster("first", Seaweed.LOCATION);
+    store.createBucket();
+  }
+
+  private ProcessCluster cluster(String name, String location) throws IOException {
+    ProcessCluster made =
+        new ProcessCluster(Files.createDirectory(folder.resolve(name)))
+            .command(_ -> store.confined(NodeProcess.command(256)))
+            .options(
+                "--tier-to=" + location,
+                "--tier-delete-delay-ms=10000",
+                "--maxmemory=32mb",
+                "--enable-debug-command=yes");
+    for (int node = 1; node <= 4; node++) {
+      Command.run(
+          "mount",
+          "-t",
+          "tmpfs",
+          "-o",
+          "size=" + VOLUME_BYTES,
+          "tmpfs",
+          Files.createDirectories(made.directory(node)).toString());
+      volumes.add(made.directory(node));
+    }
+    return made;
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    cluster.close();
+    store.close();
+    volumes.forEach(volume -> Command.run("umount", volume.toString()));
+  }
+
+  @Test
+  void clusterHoldsFiveTimesItsDisksThroughChangesAndARestore() throws Exception {
+    ColdData data = new ColdData((int) (3 * VOLUME_BYTES * PERCENT / 100 / ColdData.GROUP_BYTES));
+    cluster.create("--shards=3");
+    store.proxy.set(StoreProxy.Mode.THROTTLING);
+    data.write(cluster.port(1));
+    store.proxy.set(StoreProxy.Mode.NORMAL);
+    System.out.println(Tool.tier("status", cluster.address(1)).output());
+
+    cluster.kill(1);
+    cluster.served(2, "MSET", "a", "1", "b", "1", "c", "1");
+    cluster.start(1);
+    cluster.awaitWhole();
+    cluster.done("reshard @1 --shard 1 --yes");
+    cluster.start(4);
+    cluster.done("replace-node @1 n2 @4 --yes");
+    cluster.awaitWhole();
+    data.verify(cluster.port(4));
+    assertThat(Tool.tier("status", cluster.address(1)).success()).doesNotContain("forget");
+
+    Path backups = folder.resolve("backups");
+    Tool.backup(backups, "--from", cluster.address(1)).success();
+    cluster.served(1, "FLUSHALL");
+    Patience.until(() -> "a bucket without packs", () -> store.packBytes() == 0);
+    cluster.close();
+    store.close();
+    Path second = Files.createDirectory(folder.resolve("second-store"));
+    cluster = cluster("second", second.toString());
+    cluster.start(1, 2, 3);
+    cluster.done("restore %s @1 @2 @3 --yes --tier-to %s".formatted(backups, second));
+    cluster.awaitWhole();
+    data.verify(cluster.port(2));
+  }
+
+  @Test
+  void failoverCompletesWhileTheStoreHangs() throws Exception {
+    ColdData data = new ColdData(30);
+    cluster.options("--tier-local-size=1").create("--shards=1");
+    data.write(cluster.port(1));
+    TestSite first = new TestSite(cluster.port(1));
+    TestSite third = new TestSite(cluster.port(3));
+    first.run("SET hot " + ColdData.value(1));
+    for (int node = 1; node <= 2; node++) {
+      new TierInfo(cluster.port(node))
+          .await("remote_bytes", bytes -> bytes > 29L * ColdData.GROUP_BYTES);
+    }
+    first.run("HGET hash0 f0");
+    assertThat(cluster.process(2).terminate()).isZero(); // the standby forgets its pages
+    cluster.start(2);
+    cluster.awaitWhole();
+    first.run("APPEND hot x", "WAIT 1 0");
+    Thread.sleep(1_000);
+
+    store.proxy.set(StoreProxy.Mode.HUNG);
+    first.run("HSET hash0 f0 new", "APPEND hot y");
+    long killedNs = System.nanoTime();
+    cluster.kill(1);
+
+    assertThat(cluster.served(3, "SET", "new", "1").text()).isEqualTo("OK");
+    System.out.printf(
+        "failover with a hung store: %d ms%n", (System.nanoTime() - killedNs) / 1_000_000);
+    assertThat(third.ask("GET hot")).isEqualTo(ColdData.value(1) + "xy");
+    assertThat(third.ask("HGET hash0 f0")).startsWith("TIERDOWN");
+    store.proxy.set(StoreProxy.Mode.FAILING);
+    cluster.start(1);
+    assertThat(third.ask("LPOP list1")).startsWith("TIERDOWN");
+    store.proxy.set(StoreProxy.Mode.NORMAL);
+    Patience.until(() -> "the acknowledged write", () -> third.ask("HGET hash0 f0").equals("new"));
+    third.run("HSET hash0 f0 " + ColdData.value(0));
+    cluster.awaitWhole();
+    data.verify(cluster.port(3));
+  }
+}

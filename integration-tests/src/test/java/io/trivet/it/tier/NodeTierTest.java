@@ -1,0 +1,274 @@
+package io.trivet.it.tier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.it.backup.Tool;
+import io.trivet.it.group.Patience;
+import io.trivet.it.mirror.TestLink;
+import io.trivet.it.mirror.TestSite;
+import io.trivet.it.process.NodeProcess;
+import io.trivet.it.wire.Wire;
+import io.trivet.storage.disk.RealDisk;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A single node whose values are all in a directory.
+@Timeout(300)
+final class NodeTierTest {
+  private static final ColdData DATA = new ColdData(12);
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  @AutoClose private NodeProcess node;
+  private Path store;
+  private TestSite site;
+  private TierInfo info;
+
+  @BeforeEach
+  void start() throws Exception {
+    store = Files.createDirectory(folder.resolve("store"));
+    node = NodeProcess.start(Files.createDirectory(folder.resolve("node")), options(store));
+    site = new TestSite(node.port());
+    info = new TierInfo(node.port());
+    DATA.write(node.port());
+    moveAllOut();
+  }
+
+  private static String[] options(Path store) {
+    return new String[] {
+      "--tier-to",
+      store.toString(),
+      "--tier-local-size",
+      "1",
+      "--tier-delete-delay-ms",
+      "2000",
+      "--enable-debug-command",
+      "yes",
+      "--checkpoint-interval-ms",
+      "600000"
+    };
+  }
+
+  private void moveAllOut() throws IOException {
+    site.run("SAVE");
+    Patience.until(
+        () -> "a checkpoint of stubs",
+        () ->
+            Stream.of(
+                        folder
+                            .resolve("node/data/checkpoint")
+                            .toFile()
+                            .listFiles((_, name) -> name.matches(".*\\.(sst|blob)")))
+                    .mapToLong(File::length)
+                    .sum()
+                < 100_000);
+    site.run("DEBUG RELOAD");
+  }
+
+  @Test
+  void valuesOfEveryTypeMoveOutAndAreCollected() throws Exception {
+    site.run(
+        "MSET deleted %s replaced %<s"
+            .formatted(
+                IntStream.range(0, 30).mapToObj(ColdData::value).collect(Collectors.joining())),
+        "COPY packed0 copy");
+    moveAllOut();
+    long reads = info.reads();
+
+    site.run(
+        "GET none",
+        "EXISTS {0}0 packed0 hash0",
+        "TYPE {0}1",
+        "TTL {0}2",
+        "STRLEN {0}3",
+        "DEL deleted copy",
+        "SET replaced new",
+        "SCAN 0 COUNT 1000",
+        "XLEN stream0");
+    assertThat(info.reads()).isEqualTo(reads);
+    assertThat(site.ask("GET {0}6")).isEqualTo(ColdData.value(6));
+    assertThat(info.reads()).isEqualTo(reads + 1);
+    DATA.verify(node.port());
+
+    site.run("FLUSHALL", "SAVE");
+    Patience.until(() -> "no packs", () -> packs().isEmpty());
+  }
+
+  @Test
+  @Tag("servers")
+  void restartDuringAnOutageServesAllKeysThatNeedNoRemoteValue() throws Exception {
+    writeBigHash();
+    moveAllOut();
+    site.run("APPEND {0}0 x", "HSET big f1 new", "RENAME big renamed", "DEL {0}1", "SET fresh 1");
+    node.kill();
+    Files.move(store, folder.resolve("away"));
+
+    for (int restart = 0; restart < 2; restart++) {
+      node.restart(options(store));
+      for (String line :
+          List.of(
+              "STRLEN {0}0",
+              "SCAN 0",
+              "KEYS *",
+              "EVAL redis.call('incr','fresh')redis.pcall('scan',0) 0",
+              "SET {0}0 y",
+              "HGET renamed f1",
+              "GET {1}0",
+              "APPEND {1}0 x",
+              "EVAL redis.call('incr','fresh')redis.call('get','{1}0') 0")) {
+        assertThat(site.ask(line)).as(line).startsWith("TIERDOWN");
+      }
+      assertThat(site.ask("MULTI", "INCR fresh", "LPOP list1", "EXEC")).contains("TIERDOWN");
+      assertThat(site.ask("SET {0}new 1", "INCR fresh")).isEqualTo("" + (2 + restart));
+      assertThat(Tool.tier("status", site.address()).failure())
+          .contains("wait for their remote values");
+      assertThat(Tool.doctor(site.address())).contains("waits for the object store");
+      assertThat(node.terminate()).isZero();
+    }
+    node.restart(options(store));
+    Files.move(folder.resolve("away"), store);
+
+    info.await("deferred_keys", keys -> keys == 0);
+    assertThat(site.ask("DEBUG RELOAD", "GET {0}0")).isEqualTo(ColdData.value(0) + "x");
+    assertThat(site.ask("HGET renamed f1")).isEqualTo("new");
+    assertThat(site.ask("HGET renamed f2")).isEqualTo(ColdData.value(2));
+    assertThat(site.ask("EXISTS big {0}1")).isEqualTo("0");
+  }
+
+  @Test
+  @Tag("servers")
+  void backupRepairsPacksAndRestoresWithoutTheStore() throws Exception {
+    Path backups = folder.resolve("backups");
+    site.run("APPEND {0}0 x", "SET {0}0 " + ColdData.value(0));
+    Tool.backup(backups, "--from", site.address()).success();
+    Tool.backup("verify", backups).success();
+    for (Path pack : packs()) {
+      Files.write(pack, new byte[(int) Files.size(pack)]);
+    }
+    Files.delete(packs().getLast());
+    assertThat(site.ask("GET {1}0")).startsWith("TIERCORRUPT");
+    assertThat(Tool.tier("verify", site.address()).failure()).contains("missing or corrupt");
+    info.await("missing_packs", packs -> packs == 1);
+
+    Tool.tier("verify", site.address(), "--repair-from", backups).success();
+    DATA.verify(node.port());
+
+    Path restored = Files.createDirectory(folder.resolve("restored"));
+    assertThat(Tool.restore(backups, "--dir", restored.resolve("data")).failure())
+        .contains("--tier-to");
+    assertThat(
+            Tool.restore(backups, "--dir", restored.resolve("data"), "--tier-to", store).failure())
+        .contains("used by running nodes");
+    node.kill();
+    RealDisk.deleteAt(store);
+    Tool.restore(backups, "--dir", restored.resolve("data"), "--tier-to", folder.resolve("second"))
+        .success();
+    try (NodeProcess second = NodeProcess.start(restored, options(folder.resolve("second")))) {
+      DATA.verify(second.port());
+      assertThat(Tool.tier("status", "127.0.0.1:" + second.port()).success())
+          .doesNotContain("forget");
+    }
+  }
+
+  @Test
+  @Tag("servers")
+  void exportsAndMirrorsHaveTheRemoteValues() throws Exception {
+    Path file = folder.resolve("dump.rdb");
+    Tool.export(file, "--from", site.address()).success();
+    assertThat(Files.size(file))
+        .isGreaterThan((long) DATA.groups() * ColdData.GROUP_BYTES * 9 / 10);
+    try (NodeProcess mirror = NodeProcess.start(Files.createDirectory(folder.resolve("mirror")));
+        TestLink link = new TestLink("dr", node.port(), mirror.port())) {
+      link.create().awaitState("following").kv("verify").success();
+      DATA.verify(mirror.port());
+    }
+  }
+
+  @Test
+  @Tag("servers")
+  void renamedCollectionKeepsItsPacksAndFieldsExpire() throws Exception {
+    writeBigHash();
+    site.run("HPEXPIRE big 8000 FIELDS 2 f1 f400", "SET brief " + ColdData.value(1) + " PX 8000");
+    moveAllOut();
+    site.run("RENAME big renamed", "MOVE renamed 1", "SAVE", "DEBUG RELOAD");
+    Patience.until(
+        () -> "expiry",
+        () ->
+            site.ask("INFO stats").contains("expired_subkeys:2")
+                && site.ask("INFO stats").contains("expired_keys:1"));
+    site.run("FLUSHDB", "SAVE");
+    info.await("delete_requests", requests -> requests > 2);
+
+    assertThat(site.ask("DEBUG RELOAD", "SELECT 1", "EVAL return#redis.call('hvals','renamed') 0"))
+        .isEqualTo("498");
+  }
+
+  @Test
+  @Tag("servers")
+  void nodeLeavesTieringOnlyWithAllItsValues() throws Exception {
+    assertThat(site.ask("CONFIG SET maxmemory-policy allkeys-lru")).contains("noeviction");
+    node.terminate();
+    assertThat(NodeProcess.refused(folder.resolve("node")).log()).contains("tier-to is not set");
+    assertThat(NodeProcess.refused(folder.resolve("node"), options(folder)).log())
+        .contains("lacks values");
+    node.restart(options(store));
+
+    site.run("CONFIG SET tier-local-size 0");
+    info.await("remote_bytes", bytes -> bytes == 0);
+    node.kill();
+    RealDisk.deleteAt(store);
+
+    node.restart();
+    DATA.verify(node.port());
+  }
+
+  private List<Path> packs() throws IOException {
+    try (Stream<Path> files = Files.list(store.resolve("packs"))) {
+      return files.sorted().toList();
+    }
+  }
+
+  private void writeBigHash() throws IOException {
+    site.run(
+        IntStream.range(0, 500)
+            .mapToObj(i -> "HSET big f" + i + " " + ColdData.value(i))
+            .toArray(String[]::new));
+  }
+
+  @Test
+  @Tag("servers")
+  void lostDiskKeepsItsPacksUntilItIsForgotten() throws Exception {
+    node.kill();
+    List<Path> before = packs();
+    RealDisk.deleteAt(folder.resolve("node/data"));
+    Files.writeString(store.resolve("lists/notes.txt"), "a stray file");
+    node.restart(options(store));
+    info.await("list_requests", requests -> requests > 60);
+    assertThat(packs()).isEqualTo(before);
+    String holder =
+        Tool.tier("status", site.address()).success().replaceAll("(?s).*--holder ", "").strip();
+
+    Tool.tier("forget", site.address(), "--holder", holder).success();
+
+    Patience.until(() -> "no packs", () -> packs().isEmpty());
+    try (Wire wire = Wire.connect(node.port())) {
+      String own = wire.call("TIER", "HOLDERS").children().getFirst().text().split("-", -1)[0];
+      assertThat(Tool.tier("forget", site.address(), "--holder", own).failure())
+          .contains("still has its directory");
+    }
+  }
+}

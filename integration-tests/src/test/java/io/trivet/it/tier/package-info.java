@@ -1,0 +1,2 @@
+/// Tiering with real processes and object stores.
+package io.trivet.it.tier;

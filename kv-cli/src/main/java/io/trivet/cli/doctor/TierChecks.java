@@ -1,0 +1,55 @@
+package io.trivet.cli.doctor;
+
+import io.trivet.cli.node.Amounts;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The tiering of the nodes that answer.
+final class TierChecks {
+  private static final String TOPIC = "tier";
+  private static final double MAX_EXCESS = 1.5;
+
+  private TierChecks() {}
+
+  static List<Finding> of(List<Patient> nodes) {
+    List<Finding> found = new ArrayList<>();
+    if (nodes.stream()
+            .map(node -> node.metrics().most("trivet_tier_local_limit_bytes") > 0)
+            .distinct()
+            .count()
+        > 1) {
+      found.add(
+          Finding.warning(
+              TOPIC,
+              "only some nodes move values to an object store",
+              "Set tier-to and a tier-local-size on all nodes, or on none."));
+    }
+    for (Patient node : nodes) {
+      Samples metrics = node.metrics();
+      double limit = metrics.most("trivet_tier_local_limit_bytes");
+      if (metrics.most("trivet_tier_missing_packs") > 0) {
+        found.add(
+            Finding.problem(
+                TOPIC,
+                node.id() + " uses packs that the object store lacks",
+                "Run kv tier verify --repair-from with a backup repository."));
+      }
+      if (metrics.most("trivet_tier_failing") > 0
+          || metrics.most("trivet_tier_deferred_keys") > 0) {
+        found.add(
+            Finding.problem(
+                TOPIC,
+                node.id() + " waits for the object store",
+                "Run kv tier status for the cause."));
+      } else if (limit > 0 && metrics.most("trivet_tier_local_bytes") > MAX_EXCESS * limit) {
+        found.add(
+            Finding.warning(
+                TOPIC,
+                "%s has %s of checkpoints, far above tier-local-size"
+                    .formatted(node.id(), Amounts.bytes(metrics.most("trivet_tier_local_bytes"))),
+                "Keys and small values stay local. Unless uploads are still catching up, add disk space or nodes."));
+      }
+    }
+    return found;
+  }
+}

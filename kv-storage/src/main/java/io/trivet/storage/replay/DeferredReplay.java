@@ -1,0 +1,196 @@
+package io.trivet.storage.replay;
+
+import io.trivet.storage.cold.BulkLoad;
+import io.trivet.storage.effect.EffectRecord;
+import io.trivet.storage.effect.EffectSequence;
+import io.trivet.storage.frame.FrameDescriptor;
+import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.DeferredKeys;
+import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.PendingTransfers.Name;
+import io.trivet.storage.keyspace.SlotDroppedException;
+import io.trivet.storage.log.GroupLog;
+import io.trivet.storage.log.LogReader;
+import io.trivet.storage.log.PrunedException;
+import io.trivet.storage.store.CheckpointStore;
+import io.trivet.storage.store.TierException;
+import io.trivet.storage.table.Space;
+import io.trivet.storage.time.Clock;
+import io.trivet.storage.txn.OwnedTxn;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Applies the frames that [DeferredKeys] lack, from the WAL, on a primary or a standby.
+///
+/// Threads: one.
+public final class DeferredReplay {
+  private static final int BATCH_BYTES = 256 << 10;
+
+  /// The standby's applier waits for no longer, apart from one load.
+  private static final long LOCK_NS = 5 * Clock.NS_PER_MS;
+
+  private static final int MAX_ROOM_WAITS = 100;
+
+  /// Each decodes the frame again.
+  private static final int MAX_GROUPS = 64;
+
+  private final Keyspace keyspace;
+  private final DeferredKeys deferred;
+  private final GroupLog log;
+  private final BulkLoad loads;
+  private final Clock clock;
+
+  /// The keys whose values were unreadable in this pass.
+  private final Set<Name> blocked = new HashSet<>();
+
+  /// The keys that were found flushed or dropped, with the end of the WAL at that time.
+  private final Map<Name, Long> goneAt = new HashMap<>();
+
+  private int rollbacks;
+
+  public DeferredReplay(
+      Keyspace keyspace, CheckpointStore store, GroupLog log, Executor loaders, Clock clock) {
+    this.keyspace = keyspace;
+    this.deferred = keyspace.deferred();
+    this.log = log;
+    this.loads = new BulkLoad(keyspace, store, loaders, clock).withoutDeferral();
+    this.clock = clock;
+  }
+
+  /// Makes one pass over the WAL.
+  ///
+  /// @param stableSequence up to which no frame can be lost or rolled back
+  public void run(LongSupplier redoSequence, long stableSequence, BooleanSupplier continues)
+      throws IOException {
+    loads.prefetch(
+        deferred.names().stream()
+            .map(name -> new ColdKey(name.space(), name.slot(), name.key(), 0, true))
+            .toList());
+    deferred.lock().lock();
+    try (OwnedTxn txn = OwnedTxn.unlogged(keyspace)) {
+      forgetGone(stableSequence);
+      if (!deferred.isEmpty()) {
+        replay(new EffectApplier(txn), redoSequence.getAsLong(), continues);
+      }
+    } catch (PrunedException _) {
+      // A checkpoint that began before the first deferral has ended. The next pass starts after it.
+    } finally {
+      blocked.clear();
+      deferred.lock().unlock();
+    }
+  }
+
+  private void forgetGone(long stableSequence) {
+    goneAt
+        .keySet()
+        .retainAll(rollbacks == deferred.rollbacks() ? deferred.names() : Set.<Name>of());
+    rollbacks = deferred.rollbacks();
+    boolean areAllGone = deferred.names().stream().allMatch(this::isGone);
+    for (Name name : deferred.names()) {
+      if (isGone(name)
+          && (areAllGone || !deferred.hasTransfer(name))
+          && goneAt.computeIfAbsent(name, _ -> log.appendedSequence()) <= stableSequence) {
+        deferred.remove(name);
+      } else {
+        deferred.applied(name, 0);
+      }
+    }
+  }
+
+  private boolean isGone(Name name) {
+    return keyspace.droppedSlots().has(name.space(), name.slot())
+        || (name.space() != Space.STAGING_ID && keyspace.databaseOf(name.space()) < 0);
+  }
+
+  private void replay(EffectApplier applier, long from, BooleanSupplier continues)
+      throws IOException {
+    long lockedNs = clock.monotonicNs();
+    try (LogReader reader = log.reader(from, BATCH_BYTES)) {
+      for (int bytes;
+          reader.position() < deferred.lastSequence()
+              && (bytes = reader.read(deferred.lastSequence())) > 0; ) {
+        for (int at = 0; at < bytes; at += FrameDescriptor.length(reader.address() + at)) {
+          apply(applier, reader.address() + at);
+          if (clock.monotonicNs() - lockedNs > LOCK_NS) {
+            deferred.lock().unlock();
+            awaitRoom();
+            deferred.lock().lock();
+            lockedNs = clock.monotonicNs();
+          }
+          if (rollbacks != deferred.rollbacks()
+              || deferred.isEmpty()
+              || !continues.getAsBoolean()) {
+            return;
+          }
+        }
+      }
+    }
+  }
+
+  /// Lets eviction and checkpoints catch up, but not for ever.
+  private void awaitRoom() {
+    for (int left = MAX_ROOM_WAITS; left > 0 && !keyspace.hasRoom(0, true); left--) {
+      LockSupport.parkNanos(LOCK_NS);
+    }
+  }
+
+  private void apply(EffectApplier applier, long frame) throws IOException {
+    long sequence = FrameDescriptor.start(frame) + FrameDescriptor.length(frame);
+    EffectSequence effects =
+        new EffectSequence(
+            frame + FrameDescriptor.HEADER_BYTES,
+            FrameDescriptor.length(frame) - FrameDescriptor.HEADER_BYTES);
+    Set<Name> names = new HashSet<>();
+    for (EffectRecord effect : effects) {
+      deferred.namesOf(effect).stream()
+          .filter(name -> deferred.lacks(name, sequence))
+          .forEach(names::add);
+    }
+    if (!tryApply(
+        applier, sequence, effects, names)) { // one unreadable value must not hold up the others
+      Set<Name> coupled = names.stream().filter(deferred::hasTransfer).collect(Collectors.toSet());
+      names.removeAll(coupled);
+      List<Set<Name>> groups =
+          Stream.concat(Stream.of(coupled), names.stream().map(Set::of)).toList();
+      for (Set<Name> group : groups) {
+        if (groups.size() > MAX_GROUPS || !tryApply(applier, sequence, effects, group)) {
+          blocked.addAll(group);
+        }
+      }
+    }
+  }
+
+  private boolean tryApply(
+      EffectApplier applier, long sequence, EffectSequence effects, Set<Name> names)
+      throws IOException {
+    if (names.isEmpty()) {
+      return true;
+    }
+    if (!Collections.disjoint(blocked, names)
+        || names.stream()
+            .anyMatch(name -> keyspace.droppedSlots().has(name.space(), name.slot()))) {
+      return false;
+    }
+    Iterable<EffectRecord> lacking =
+        EffectApplier.only(
+            effects, effect -> !Collections.disjoint(names, deferred.namesOf(effect)));
+    try {
+      loads.whileCold(() -> applier.applyAll(sequence, 0, lacking), () -> {});
+      names.forEach(name -> deferred.applied(name, sequence));
+      return true;
+    } catch (TierException | SlotDroppedException _) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.trivet.storage.tier;
+
+import io.trivet.storage.pack.Pack;
+import io.trivet.storage.pack.PackId;
+import io.trivet.storage.pack.Stub;
+import io.trivet.storage.pack.TieredRows;
+import io.trivet.storage.store.StoreException;
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+
+/// Moves a copy's least recently used values out, continuing where it last stopped.
+///
+/// Threads: the copy's tiering thread.
+final class Sweep {
+  private final TieredRows rows;
+  private final RowChoice choice;
+  private final References references;
+  private final StubWriter stubs;
+  private final Transfers transfers;
+  private final RowWalk walk;
+  private Pack pack = new Pack();
+  private boolean isPackShareable;
+  private boolean isPackDue;
+
+  Sweep(RowChoice choice, References references, StubWriter stubs, Transfers transfers) {
+    this.rows = choice.rows();
+    this.choice = choice;
+    this.references = references;
+    this.stubs = stubs;
+    this.transfers = transfers;
+    this.walk = new RowWalk(rows.local());
+  }
+
+  /// Frees about so many bytes, if rows of at most this use have them; returns whether they had.
+  ///
+  /// @param uploadsAll false to leave the rows that another copy is about to upload
+  boolean free(long bytes, RowChoice.Use limit, boolean uploadsAll) throws IOException {
+    long goal = stubs.freedBytes() + bytes;
+    BooleanSupplier hasSeenAll = walk.fullCircle();
+    pack = new Pack();
+    while (stubs.freedBytes() < goal && !hasSeenAll.getAsBoolean()) {
+      transfers.requireRunning();
+      int lap = walk.laps();
+      isPackDue = false;
+      try {
+        walk.step((key, row) ->
+            stubs.freedBytes() < goal
+                && !hasSeenAll.getAsBoolean()
+                && take(key, row, limit, uploadsAll));
+      } finally {
+        stubs.write();
+      }
+      if (isPackDue || walk.laps() != lap) {
+        upload();
+      }
+    }
+    upload();
+    return stubs.freedBytes() >= goal;
+  }
+
+  private boolean take(byte[] key, byte[] row, RowChoice.Use limit, boolean uploadsAll)
+      throws StoreException {
+    Stub stub = rows.catalog().stubIn(row);
+    boolean isShareable = RowChoice.isShareable(key);
+    boolean mayMove =
+        stub == null
+            ? RowChoice.mayMove(key, row) && (uploadsAll || !isShareable)
+            : stub.isCachedIn(row);
+    if (!mayMove || choice.use(key).compareTo(limit) > 0) {
+      return true;
+    }
+    if (stub != null) {
+      stubs.replace(key, row, rows.catalog().remoteRow(key, row, stub));
+      return true;
+    }
+    isPackDue = pack.isFull() || (!pack.isEmpty() && isShareable != isPackShareable);
+    if (!isPackDue) {
+      isPackShareable = isShareable;
+      pack.add(key, row);
+    }
+    return !isPackDue;
+  }
+
+  private void upload() throws IOException {
+    if (pack.isEmpty()) {
+      return;
+    }
+    byte[] content = pack.finish();
+    PackId id = references.nameFor(content, isPackShareable);
+    transfers.upload(id, content);
+    stubs.link(id, content, UnaryOperator.identity(), _ -> false);
+  }
+}

@@ -1,0 +1,282 @@
+package io.trivet.storage.tier;
+
+import io.trivet.storage.disk.FileFailure;
+import io.trivet.storage.object.ObjectStore;
+import io.trivet.storage.pack.PackId;
+import io.trivet.storage.pack.PackSource;
+import io.trivet.storage.time.Clock;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The tier's object store, with timeouts and counters. Requests run on threads of their own,
+/// because a hung mount cannot be interrupted.
+///
+/// Once the store has stopped answering, reads fail at once until a probe succeeds.
+///
+/// Threads: any.
+public final class TierClient implements ObjectStore, PackSource {
+  private static final Logger LOG = LoggerFactory.getLogger(TierClient.class);
+  private static final int MAX_REQUESTS = 256;
+  private static final long IDLE_SECONDS = 10;
+  private static final long TRANSFER_TIMEOUT_MS = 180_000;
+  private static final long LIST_TIMEOUT_MS = 1_800_000;
+  private static final long SMALL_TIMEOUT_MS = 10_000;
+  private static final int SMALL_BYTES = 64 << 10;
+  private static final long PROBE_PAUSE_MS = 1_000;
+
+  /// The kinds of requests, which stores price differently.
+  public enum Request {
+    GET,
+    PUT,
+    LIST,
+    DELETE
+  }
+
+  private final ObjectStore store;
+  private final LongSupplier timeoutMs;
+  private final Clock clock;
+  private final ThreadFactory threads;
+  private final ThreadPoolExecutor requests;
+  private final Map<Request, Long> counts = new ConcurrentHashMap<>();
+  private final Semaphore permits = new Semaphore(MAX_REQUESTS);
+  private final LongAdder errors = new LongAdder();
+  private final LongAdder reads = new LongAdder();
+  private final LongAdder readNs = new LongAdder();
+  private final AtomicBoolean isProbing = new AtomicBoolean();
+  private final AtomicBoolean isDown = new AtomicBoolean();
+  private volatile long answeredNs;
+  private volatile String lastError = "";
+
+  TierClient(ObjectStore store, LongSupplier timeoutMs, Clock clock, ThreadFactory threads) {
+    this.store = store;
+    this.timeoutMs = timeoutMs;
+    this.clock = clock;
+    this.threads = threads;
+    this.answeredNs = clock.monotonicNs();
+    this.requests =
+        new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            threads);
+  }
+
+  @Override
+  public byte @Nullable [] read(PackId pack, int offset, int length) throws IOException {
+    long startNs = clock.monotonicNs();
+    byte[] bytes = get(pack.key(), offset, length, timeoutMs.getAsLong());
+    reads.increment();
+    readNs.add(clock.monotonicNs() - startNs);
+    return bytes;
+  }
+
+  @Override
+  public byte @Nullable [] get(String key, int offset, int length) throws IOException {
+    return get(key, offset, length, Math.max(SMALL_TIMEOUT_MS, timeoutMs.getAsLong()));
+  }
+
+  private byte @Nullable [] get(String key, int offset, int length, long limitMs)
+      throws IOException {
+    return call(Request.GET, limitMs, () -> Optional.ofNullable(store.get(key, offset, length)))
+        .orElse(null);
+  }
+
+  @Override
+  public byte @Nullable [] get(String key) throws IOException {
+    return call(
+            Request.GET,
+            key.startsWith(PackId.FOLDER) ? TRANSFER_TIMEOUT_MS : SMALL_TIMEOUT_MS,
+            () -> Optional.ofNullable(store.get(key)))
+        .orElse(null);
+  }
+
+  @Override
+  public void put(String key, byte[] bytes) throws IOException {
+    call(
+        Request.PUT,
+        bytes.length < SMALL_BYTES ? SMALL_TIMEOUT_MS : TRANSFER_TIMEOUT_MS,
+        () -> {
+          store.put(key, bytes);
+          return true;
+        });
+  }
+
+  @Override
+  public SortedMap<String, Long> sizes(String folder) throws IOException {
+    return call(Request.LIST, LIST_TIMEOUT_MS, () -> store.sizes(folder));
+  }
+
+  @Override
+  public List<String> list(String folder, String prefix) throws IOException {
+    return call(Request.LIST, TRANSFER_TIMEOUT_MS, () -> store.list(folder, prefix));
+  }
+
+  @Override
+  public void delete(String key) throws IOException {
+    call(
+        Request.DELETE,
+        SMALL_TIMEOUT_MS,
+        () -> {
+          store.delete(key);
+          return true;
+        });
+  }
+
+  @Override
+  public String place() {
+    return store.place();
+  }
+
+  private <T> T call(Request kind, long limitMs, Callable<T> request) throws IOException {
+    if (isDown.get()) {
+      throw new IOException(lastError);
+    }
+    long startNs = clock.monotonicNs();
+    try {
+      return send(kind, limitMs, request);
+    } catch (InterruptedIOException e) {
+      throw e;
+    } catch (IOException e) {
+      if (e.getCause() instanceof TimeoutException && answeredNs - startNs <= 0) {
+        setDown(true);
+      }
+      if (isProbing.compareAndSet(false, true)) {
+        threads.newThread(this::probe).start();
+      }
+      throw e;
+    }
+  }
+
+  private <T> T send(Request kind, long limitMs, Callable<T> request) throws IOException {
+    counts.merge(kind, 1L, Long::sum);
+    FutureTask<T> reply = new FutureTask<>(request);
+    try {
+      long deadlineNs = clock.monotonicNs() + limitMs * Clock.NS_PER_MS;
+      start(reply, limitMs);
+      T result = reply.get(deadlineNs - clock.monotonicNs(), TimeUnit.NANOSECONDS);
+      answeredNs = clock.monotonicNs();
+      return result;
+    } catch (TimeoutException e) {
+      throw failed("%s has not answered for %d ms".formatted(place(), limitMs), e);
+    } catch (ExecutionException e) {
+      throw failed(
+          e.getCause() instanceof IOException cause ? FileFailure.text(cause) : e.toString(), e);
+    } catch (InterruptedException | RejectedExecutionException _) {
+      throw new InterruptedIOException("the node is stopping");
+    } finally {
+      reply.cancel(true);
+    }
+  }
+
+  private void start(Runnable request, long limitMs) throws InterruptedException, TimeoutException {
+    if (!permits.tryAcquire(limitMs, TimeUnit.MILLISECONDS)) {
+      throw new TimeoutException();
+    }
+    requests.execute(() -> {
+      try {
+        request.run();
+      } finally {
+        permits.release();
+      }
+    });
+  }
+
+  private IOException failed(String message, Exception cause) {
+    errors.increment();
+    lastError = message;
+    return new IOException(message, cause);
+  }
+
+  /// Asks for an object that does not exist, so that one bad pack does not count as an outage.
+  private void probe() {
+    do {
+      while (!answers() && !requests.isShutdown()) {
+        setDown(true);
+        LockSupport.parkNanos(PROBE_PAUSE_MS * Clock.NS_PER_MS);
+      }
+      setDown(false);
+      isProbing.set(false);
+    } while (isDown.get() && isProbing.compareAndSet(false, true));
+  }
+
+  /// It waits long enough to renew credentials, which the timeout of a read may interrupt.
+  private boolean answers() {
+    try {
+      send(
+          Request.GET,
+          Math.max(SMALL_TIMEOUT_MS, timeoutMs.getAsLong()),
+          () -> store.get(PackId.FOLDER + "/probe", 0, 1) == null);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private void setDown(boolean down) {
+    if (isDown.getAndSet(down) == down || requests.isShutdown()) {
+      return;
+    }
+    if (down) {
+      LOG.error(
+          "the object store is unavailable; commands that need a remote value get TIERDOWN reason={}",
+          lastError);
+    } else {
+      LOG.info("the object store is available again");
+    }
+  }
+
+  public boolean isAvailable() {
+    return !isDown.get();
+  }
+
+  /// Without retries and further pages of a listing.
+  public long requests(Request kind) {
+    return counts.getOrDefault(kind, 0L);
+  }
+
+  public long errors() {
+    return errors.sum();
+  }
+
+  /// The answered reads of values.
+  public long reads() {
+    return reads.sum();
+  }
+
+  public long readNs() {
+    return readNs.sum();
+  }
+
+  /// Empty if no request has failed.
+  public String lastError() {
+    return lastError;
+  }
+
+  void close() {
+    requests.shutdownNow();
+  }
+}
