@@ -15,6 +15,11 @@ x-trivet: &trivet
 # Inside a container 127.0.0.1 is that container, so the console and the tools need the nodes' names.
 x-addresses: &addresses
   KV_ADDRESS_MAP: 127.0.0.1:7000-7099=n1,127.0.0.1:7100-7199=n2,127.0.0.1:7200-7299=n3,127.0.0.1:7300-7399=n4
+  # For TRIVET_TIER_TO; passed on only if they are set.
+  AWS_ENDPOINT_URL:
+  AWS_REGION:
+  AWS_ACCESS_KEY_ID:
+  AWS_SECRET_ACCESS_KEY:
 
 # These nodes form the cluster, or join it. The list must name all of them.
 x-nodes: &nodes "--cluster-nodes n1:7000 n2:7100 n3:7200 ${TRIVET_MORE_NODES:-}"
@@ -59,6 +64,7 @@ services:
       - --protected-mode=no
       - --requirepass=${TRIVET_PASSWORD:-}
       - --metrics-bind=0.0.0.0
+      - --tier-to=${TRIVET_TIER_TO:-}
       - --backup-to=/backups
       - --archive-log=${TRIVET_ARCHIVE_LOG:-no}
     ports: ["127.0.0.1:7000-7016:7000-7016", "127.0.0.1:10000:9379"]
@@ -76,6 +82,7 @@ services:
       - --protected-mode=no
       - --requirepass=${TRIVET_PASSWORD:-}
       - --metrics-bind=0.0.0.0
+      - --tier-to=${TRIVET_TIER_TO:-}
       - --backup-to=/backups
       - --archive-log=${TRIVET_ARCHIVE_LOG:-no}
     ports: ["127.0.0.1:7100-7116:7100-7116", "127.0.0.1:10100:9379"]
@@ -93,6 +100,7 @@ services:
       - --protected-mode=no
       - --requirepass=${TRIVET_PASSWORD:-}
       - --metrics-bind=0.0.0.0
+      - --tier-to=${TRIVET_TIER_TO:-}
       - --backup-to=/backups
       - --archive-log=${TRIVET_ARCHIVE_LOG:-no}
     ports: ["127.0.0.1:7200-7216:7200-7216", "127.0.0.1:10200:9379"]
@@ -112,6 +120,7 @@ services:
       - --protected-mode=no
       - --requirepass=${TRIVET_PASSWORD:-}
       - --metrics-bind=0.0.0.0
+      - --tier-to=${TRIVET_TIER_TO:-}
       - --backup-to=/backups
       - --archive-log=${TRIVET_ARCHIVE_LOG:-no}
     ports: ["127.0.0.1:7300-7316:7300-7316", "127.0.0.1:10300:9379"]
@@ -129,6 +138,21 @@ services:
       - backups:/backups
       # Not a node's data: a restore into it must fail, not vanish with the container.
       - {type: tmpfs, target: /data, read_only: true}
+
+  # An object store for trying docs/operate/tiering.md. In .env, set COMPOSE_PROFILES=tier,
+  # TRIVET_TIER_TO=s3://trivet/tier, AWS_ENDPOINT_URL=http://store:8333, and any AWS_ACCESS_KEY_ID
+  # and AWS_SECRET_ACCESS_KEY.
+  store:
+    image: chrislusf/seaweedfs:4.18
+    profiles: [tier]
+    command: server -s3 -ip=127.0.0.1 -ip.bind=127.0.0.1 -s3.ip.bind=0.0.0.0
+    environment: [AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY]
+    restart: unless-stopped
+    security_opt: ["no-new-privileges:true"]
+    healthcheck:
+      test: echo s3.bucket.create -name trivet | weed shell; echo s3.bucket.list | weed shell | grep trivet
+      interval: 15s
+    volumes: ["store:/data"]
 
   # The runner of a link, with COMPOSE_PROFILES=mirror and TRIVET_MIRROR in .env. docs/operate/mirrors.md
   mirror:
@@ -172,4 +196,5 @@ volumes:
   n4:
   backups:
   mirror:
+  store:
   prometheus:

@@ -478,6 +478,22 @@ tests:
           - {value: 1, labels: '{alertname="TrivetMirrorBehind", job="trivet"}'}
           - {value: 1, labels: '{alertname="TrivetMirrorBroken", job="trivet"}'}
 
+  - name: the object store fails, and returns without a pack
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: 'trivet_tier_failing{job="trivet", instance="n1"}', values: 1x4 0x4}
+      - {series: 'trivet_tier_deferred_keys{job="trivet", instance="n1"}', values: 0x9}
+      - {series: 'trivet_tier_missing_packs{job="trivet", instance="n1"}', values: 0x4 1x4}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m}
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: [{value: 1, labels: '{alertname="TrivetTierFailing", job="trivet"}'}]
+      - expr: *firing
+        eval_time: 8m
+        exp_samples: [{value: 1, labels: '{alertname="TrivetTierPacksMissing", job="trivet"}'}]
+
   - name: the store of the archive is away for shard 1, and for two minutes for shard 2
     interval: 1m
     input_series:

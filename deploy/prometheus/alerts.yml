@@ -341,6 +341,22 @@ groups:
           summary: A mirror or change feed is broken, or its --fence-after refuses writes.
           description: kv mirror status names the cause and the remedy. docs/operate/mirrors.md#lag-and-broken-links
 
+      - alert: TrivetTierFailing
+        expr: max by (job) (trivet_tier_failing + trivet_tier_deferred_keys) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: A node cannot use the object store of its cold values.
+          description: kv tier status names the cause. docs/operate/tiering.md#when-the-store-is-unavailable
+
+      - alert: TrivetTierPacksMissing
+        expr: max by (job) (trivet_tier_missing_packs) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Cold values are missing from the object store.
+          description: Run kv tier verify --repair-from. docs/operate/tiering.md#missing-or-corrupt-packs
+
       - alert: TrivetArchiveBehind
         expr: max by (job, shard) (trivet_archive_lag_seconds) > 60
         for: 5m

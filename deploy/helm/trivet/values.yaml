@@ -39,6 +39,11 @@ backup:
   # A Secret whose key backup-key encrypts the backups. Keep a copy outside Kubernetes.
   keySecret: ""
 
+# Cold values move to this s3://BUCKET/PREFIX: docs/operate/tiering.md
+tier:
+  s3: ""
+  localSize: 40%
+
 # More directives, one per line: docs/reference/config.md
 config: ""
 

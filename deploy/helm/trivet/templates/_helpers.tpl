@@ -86,5 +86,9 @@ backup-key-file /secrets/backup/backup-key
 {{- fail "backup.archiveLog and backup.keySecret need backup.s3 or backup.existingClaim" }}
 {{- end }}
 {{- end }}
+{{- with (.Values.tier).s3 }}
+tier-to {{ quote . }}
+tier-local-size {{ $.Values.tier.localSize }}
+{{- end }}
 {{ .Values.config }}
 {{- end }}
