@@ -17,4 +17,9 @@ public final class BackupPlace {
   public static ObjectStore open(String place, @Nullable Path keyFile) throws IOException {
     return Places.repository(place, keyFile);
   }
+
+  /// The object store of `tier-to`, which has no repository key.
+  public static ObjectStore tierStore(String place) throws IOException {
+    return Places.open(place, System.getenv());
+  }
 }

@@ -1,6 +1,6 @@
 package io.trivet.cli.backup;
 
-import io.trivet.server.backup.Places;
+import io.trivet.server.BackupPlace;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.gc.Holder;
 import io.trivet.storage.gc.Holdings;
@@ -54,7 +54,7 @@ public final class TierRestore {
       throw new IOException(
           "this backup has tiered values. Pass --tier-to with a new location, and set the same tier-to on the restored nodes. To restore without tiering, use kv restore --into");
     }
-    return Places.open(location, System.getenv());
+    return BackupPlace.tierStore(location);
   }
 
   /// Makes an unpacked shard the holder of its packs, and copies those that the store lacks.

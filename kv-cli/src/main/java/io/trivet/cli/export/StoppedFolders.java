@@ -6,8 +6,8 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
+import io.trivet.server.BackupPlace;
 import io.trivet.server.SecondCopy;
-import io.trivet.server.backup.Places;
 import io.trivet.storage.disk.DirectoryLockedException;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.member.DataDirectory;
@@ -318,7 +318,7 @@ final class StoppedFolders {
   }
 
   private static PackReader packsAt(String location) throws IOException {
-    ObjectStore store = Places.open(location, System.getenv());
+    ObjectStore store = BackupPlace.tierStore(location);
     return PackReader.forBulkReads((pack, offset, length) -> store.get(pack.key(), offset, length));
   }
 }

@@ -8,7 +8,7 @@ import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.node.TimeoutOption;
 import io.trivet.cli.resp.RespValue;
-import io.trivet.server.backup.Places;
+import io.trivet.server.BackupPlace;
 import io.trivet.storage.object.ObjectStore;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -56,7 +56,7 @@ final class TierNodes {
 
     /// With the credentials of this process.
     ObjectStore store() throws IOException {
-      return Places.open(text("to"), System.getenv());
+      return BackupPlace.tierStore(text("to"));
     }
   }
 
