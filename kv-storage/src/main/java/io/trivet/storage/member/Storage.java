@@ -8,15 +8,12 @@ import io.trivet.storage.checkpoint.CheckpointReport;
 import io.trivet.storage.checkpoint.CheckpointThread;
 import io.trivet.storage.checkpoint.Checkpointer;
 import io.trivet.storage.checkpoint.LogProgress;
-import io.trivet.storage.checkpoint.RecoveryCheckpointer;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.cold.ColdReader;
-import io.trivet.storage.cold.ReadPool;
 import io.trivet.storage.digest.Verification;
 import io.trivet.storage.digest.VerificationStep;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.DiskFullException;
-import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogAppender;
@@ -31,7 +28,6 @@ import io.trivet.storage.replay.StartReport;
 import io.trivet.storage.replay.StartRoom;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.RemoteReads;
-import io.trivet.storage.store.RocksHome;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreFigures;
 import io.trivet.storage.thread.Partitions;
@@ -190,48 +186,7 @@ public final class Storage implements AutoCloseable {
       RandomGenerator random,
       StorageListener listener)
       throws IOException {
-    DataDirectory directory = DataDirectory.open(path, listener);
-    StorageSignals signals = new StorageSignals(listener);
-    Recovery recovery = null;
-    try (ReadPool loaders = loaders("recovery-load", options, clock);
-        MemoryShare memory = options.memory().share()) {
-      directory.deleteImages();
-      CorruptCopy.finish(directory);
-      CloneInstall.finish(directory);
-      ImageOutcome image = ImageInstall.run(directory, options.rocks());
-      Disk disk = RealDisk.at(directory.wal());
-      recovery =
-          Recovery.run(
-              disk,
-              // A member that was started by force begins anew with the same options.
-              image == ImageOutcome.INSTALLED
-                  ? options.log().withForceTruncate(false)
-                  : options.log(),
-              TieredStore.in(
-                  signals.watch(new RocksHome(directory.checkpoint(), options.rocks())),
-                  tiering.reader(),
-                  tiering.tier() != null),
-              options.databases(),
-              options.encodingLimits(),
-              random::nextLong,
-              clock,
-              loaders,
-              signals,
-              new StartRoom(memory, options.maxMemoryBytes(), random)
-                  .withCheckpoints(new RecoveryCheckpointer(options.checkpoint(), clock)));
-      AccessHistoryFile.load(directory.path(), recovery.keyspace(), clock.wallMs());
-      ReadPool standbyLoaders = loaders("standby-load", options, clock);
-      Storage storage =
-          new Storage(
-              options, clock, random, listener, directory, image, disk, recovery, standbyLoaders);
-      storage.tiering = tiering;
-      signals.storage(storage);
-      return storage;
-    } finally {
-      if (recovery == null) {
-        directory.close();
-      }
-    }
+    return StorageOpener.open(path, options, tiering, clock, random, listener);
   }
 
   /// What the start found.
@@ -318,6 +273,10 @@ public final class Storage implements AutoCloseable {
 
   public LinkRetention linkRetention() {
     return linkRetention;
+  }
+
+  void tiering(Tiering opened) {
+    tiering = opened;
   }
 
   public Tiering tiering() {
@@ -833,10 +792,5 @@ public final class Storage implements AutoCloseable {
   private Partitions partitions(String name) {
     ThreadFactory threads = Thread.ofPlatform().daemon().name(name, 1).factory();
     return Partitions.onThreads(options.stageThreads(), threads);
-  }
-
-  private static ReadPool loaders(String name, StorageOptions options, Clock clock) {
-    return new ReadPool(name, clock)
-        .start(options.coldReadThreads().forReplay(), Thread.ofPlatform().daemon().factory());
   }
 }

@@ -67,9 +67,7 @@ public record Recovery(
     long startNs = clock.monotonicNs();
     boolean isFresh = !home.exists();
     if (isFresh) {
-      StoreBatch first = new StoreBatch();
-      CheckpointManifest.fresh(hashSeed.getAsLong()).write(first);
-      home.create(first);
+      home.create(firstBatch(hashSeed.getAsLong()));
     }
     CheckpointStore store = home.open();
     GroupLog log = null;
@@ -133,6 +131,12 @@ public record Recovery(
   /// An epoch that this node has never begun: more than the log and the checkpoint know.
   public int nextEpoch() {
     return Math.max(log.lastEpoch(), manifest.lastEpoch()) + 1;
+  }
+
+  private static StoreBatch firstBatch(long hashSeed) {
+    StoreBatch first = new StoreBatch();
+    CheckpointManifest.fresh(hashSeed).write(first);
+    return first;
   }
 
   private static Keyspace keyspace(
