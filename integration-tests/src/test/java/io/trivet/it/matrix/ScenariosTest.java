@@ -22,7 +22,8 @@ final class ScenariosTest {
 
   @Test
   void everyServerModeAndPlacementHasItsTest() {
-    assertThat(tests(MatrixPairsTest.class)).isEqualTo(Server.values().length);
+    assertThat(tests(MatrixPairsTest.class) + tests(MatrixTieredTest.class))
+        .isEqualTo(Server.values().length);
     assertThat(tests(MatrixProductTest.class)).isEqualTo(Placement.values().length);
   }
 

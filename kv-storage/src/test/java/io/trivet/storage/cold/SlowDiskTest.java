@@ -225,6 +225,12 @@ final class SlowDiskTest {
   }
 
   private @Nullable Object call(Method method, Object[] arguments) {
+    if (method.getName().equals("with")) {
+      return disk;
+    }
+    if (method.getName().equals("isTiered") || method.getName().equals("mayDefer")) {
+      return false;
+    }
     if (method.getName().equals("describe")) {
       return "the slow disk";
     }

@@ -58,7 +58,10 @@ final class TornReadTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {CheckpointStore.class},
-                (_, method, arguments) -> {
+                (proxy, method, arguments) -> {
+                  if (method.getName().equals("with")) {
+                    return proxy;
+                  }
                   if (reads.getAndIncrement() == readsBefore) {
                     seen.set(overtake());
                   }

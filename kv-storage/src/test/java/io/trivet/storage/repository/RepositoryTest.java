@@ -84,10 +84,10 @@ class RepositoryTest {
 
   @Test
   void newerFormatIsRefused() {
-    String body = "trivet-backup 2\n";
+    String body = "trivet-backup 3\n";
     String sum = Chunk.of(body.getBytes(StandardCharsets.UTF_8)).sha256();
     assertThatThrownBy(() -> decode(body + "sha256 " + sum + "\n"))
-        .hasMessageContaining("format 2");
+        .hasMessageContaining("format 3");
   }
 
   @Test
