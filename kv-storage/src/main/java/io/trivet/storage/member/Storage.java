@@ -74,6 +74,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// This file is long because it is the one face of the package; most of its lines are contracts.
 public final class Storage implements AutoCloseable {
+  static final ThreadFactory LOADER_THREADS = Thread.ofPlatform().daemon().factory();
 
   private static final long FIRST_CHECKPOINT_MS = 600_000;
 

@@ -73,6 +73,6 @@ final class StorageOpener {
 
   private static ReadPool loaders(String name, StorageOptions options, Clock clock) {
     return new ReadPool(name, clock)
-        .start(options.coldReadThreads().forReplay(), Thread.ofPlatform().daemon().factory());
+        .start(options.coldReadThreads().forReplay(), Storage.LOADER_THREADS);
   }
 }
