@@ -79,7 +79,12 @@ final class BackupConnection implements LiveShard.Connection {
 
   @Override
   public void afterTransfer() throws IOException {
-    pace.restSince(transferStartNs);
+    pace.restSince(transferStartNs + roundTripNs());
+  }
+
+  @Override
+  public long roundTripNs() {
+    return client.roundTripNs();
   }
 
   @Override

@@ -211,7 +211,7 @@ public final class BackupRun {
       long to = Math.min(from + Chunk.BYTES, named.bytes());
       long startNs = pace.nowNs();
       Chunk chunk = shard.sum(file, chunks.size());
-      pace.restSince(startNs);
+      pace.restSince(startNs + shard.roundTripNs());
       if (!isStored(chunk, to - from)) {
         byte[] bytes = new byte[(int) (to - from)];
         shard.file(file, from, to).readNBytes(bytes, 0, bytes.length);

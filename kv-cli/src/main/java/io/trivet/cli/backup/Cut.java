@@ -121,7 +121,7 @@ public final class Cut implements Closeable {
     List<Long> keys =
         SideBySide.require(asked, shard -> shard.digest(first, first + SLOTS_A_DIGEST - 1));
     if (Collections.max(keys) >= MANY_KEYS) {
-      pace.restSince(startNs);
+      pace.restSince(startNs + asked.stream().mapToLong(LiveShard::roundTripNs).max().orElse(0));
     }
     return IntStream.range(0, asked.size())
         .filter(i -> keys.get(i) < 0)

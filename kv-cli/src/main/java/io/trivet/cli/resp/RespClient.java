@@ -25,6 +25,7 @@ public final class RespClient implements AutoCloseable {
   private static final int RECEIVE_BYTES = 16 * 1024;
 
   private final Socket socket;
+  private final long roundTripNs;
   private final InputStream in;
   private final OutputStream out;
   private final CommandEncoder unsent = new CommandEncoder();
@@ -32,7 +33,8 @@ public final class RespClient implements AutoCloseable {
   private final byte[] received = new byte[RECEIVE_BYTES];
   private Map<String, String> renames = Map.of();
 
-  private RespClient(Socket socket) throws IOException {
+  private RespClient(Socket socket, long roundTripNs) throws IOException {
+    this.roundTripNs = roundTripNs;
     this.socket = socket;
     this.in = socket.getInputStream();
     this.out = socket.getOutputStream();
@@ -52,13 +54,21 @@ public final class RespClient implements AutoCloseable {
     try {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(timeoutMs);
-      socket.connect(
-          new InetSocketAddress(AddressMap.OF_ENVIRONMENT.host(host, port), port), timeoutMs);
-      return new RespClient(tls == null ? socket : tls.secure(socket, host));
+      InetSocketAddress address =
+          new InetSocketAddress(AddressMap.OF_ENVIRONMENT.host(host, port), port);
+      long startNs = System.nanoTime();
+      socket.connect(address, timeoutMs);
+      long connectNs = System.nanoTime() - startNs;
+      return new RespClient(tls == null ? socket : tls.secure(socket, host), connectNs);
     } catch (IOException e) {
       socket.close();
       throw e;
     }
+  }
+
+  /// The duration of the TCP handshake, which does not depend on how busy the server is.
+  public long roundTripNs() {
+    return roundTripNs;
   }
 
   /// From now on commands are sent under these names, which stand by their own in lower case.

@@ -58,6 +58,11 @@ public final class LiveShard implements ShardCopy, AutoCloseable {
       throw new IOException(name() + " has remote values, and this node has no tier-to");
     }
 
+    /// The part of each request's duration that is distance, and no work of the primary.
+    default long roundTripNs() {
+      return 0;
+    }
+
     /// May wait, to limit the rate.
     default void beforeTransfer(int bytes) throws IOException {}
 
@@ -119,6 +124,11 @@ public final class LiveShard implements ShardCopy, AutoCloseable {
     timeMs = Long.parseLong(words.get(1));
     last = words.get(2).isEmpty() ? null : FrameMark.parse(words.get(2));
     slots = words.size() > 3 ? SlotSpan.parse(words.get(3)) : null;
+  }
+
+  /// See [Connection#roundTripNs].
+  public long roundTripNs() {
+    return primary.roundTripNs();
   }
 
   /// The size of the checkpoint and the WAL together.
