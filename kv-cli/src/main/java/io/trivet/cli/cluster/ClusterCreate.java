@@ -71,7 +71,7 @@ final class ClusterCreate implements Callable<Integer> {
 
   @Mixin private ConversionOptions conversion = new ConversionOptions();
   @Mixin private JsonOption json = new JsonOption();
-  @Mixin private WaitOptions timeout = new WaitOptions(60);
+  @Mixin private WaitOptions timeout = new WaitOptions(120);
 
   @Mixin private AddressOptions server = new AddressOptions();
   @Mixin private LoginOptions login = new LoginOptions();

@@ -2,6 +2,7 @@ package io.trivet.cli.node;
 
 import io.trivet.cli.bench.process.InfoFields;
 import io.trivet.cli.resp.RespClient;
+import io.trivet.raft.peer.RoundTrip;
 import java.io.IOException;
 import java.util.Map;
 
@@ -13,7 +14,9 @@ public record NodeInfo(Map<String, String> fields, String problem) {
   /// The field that tells how far `tls-port` is above the port that the map has of a node.
   public static final String TLS_DISTANCE = "cluster_tls_port_distance";
 
-  private static final int TIMEOUT_MS = 1_000;
+  /// A node port's INFO waits for the other nodes, which may be distant or down.
+  private static final int TIMEOUT_MS =
+      1_000 + RoundTrip.allowanceMs(RoundTrip.MAX_MS) + RoundTrip.MAX_MS;
 
   public NodeInfo {
     fields = Map.copyOf(fields);
@@ -40,7 +43,7 @@ public record NodeInfo(Map<String, String> fields, String problem) {
     return fields.getOrDefault(name, "");
   }
 
-  /// Asks; waits for a second at most, unless the login has its own timeout.
+  /// Asks; waits for a few seconds at most, unless the login has its own timeout.
   public static NodeInfo ask(ClientPort port) {
     try (RespClient client = port.connect(TIMEOUT_MS)) {
       Map<String, String> fields;

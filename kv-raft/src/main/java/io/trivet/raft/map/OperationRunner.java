@@ -207,7 +207,7 @@ final class OperationRunner {
 
   private static @Nullable String healthObstacle(MapShard shard, Observations seen, Move move) {
     if (seen.shard(shard.number()) == null) {
-      return "the shard has no primary";
+      return "no primary has reported yet";
     }
     List<NodeId> needed = move instanceof Move.DropCopy ? shard.wantedCopies() : shard.wanted();
     for (NodeId node : needed) {
