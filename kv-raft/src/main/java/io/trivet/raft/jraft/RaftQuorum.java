@@ -387,7 +387,18 @@ final class RaftQuorum<S, O> implements AutoCloseable {
     if (!reconciler.isSettledAt(committed.index()) || member.lacksElectionTimer()) {
       reconcile();
     }
+    connectIfDistant(member);
     var _ = callbacks.after(watchEveryMs, this::watchLeader);
+  }
+
+  /// A new connection takes up to four round trips, for which a vote or a proposal must not wait.
+  private void connectIfDistant(RaftMember member) {
+    if (port.transport().roundTrip().ms() > 0) {
+      for (PeerAddress other : member.committed().members().without(self()).voters()) {
+        member.connectTo(other);
+        var _ = peers.checkConnection(other.endpoint(), true);
+      }
+    }
   }
 
   /// A member that has applied nothing since its start may have been promoted all the same.

@@ -90,6 +90,23 @@ class CommitNoticeTest {
     }
   }
 
+  @Test
+  void distantFollowersConnectBeforeTheyNeedTo() throws Exception {
+    try (ThreePeers peers = ThreePeers.create(parent, 300, 10_000).startAll()) {
+      QuorumPeer follower = peers.following();
+      follower.port().transport().roundTrip().follow(() -> 10);
+      var raft = follower.quorum.raft();
+      Await.until(
+          "it has both connections to each member",
+          () ->
+              peers.members.stream()
+                  .filter(other -> !other.isAt(raft.self()))
+                  .allMatch(other ->
+                      raft.member().isConnectedTo(other)
+                          && raft.peers().checkConnection(other.endpoint())));
+    }
+  }
+
   private static boolean confirmsARead(QuorumPeer peer) {
     CompletableFuture<Reading> reading = new CompletableFuture<>();
     peer.quorum.read(reading::complete);
