@@ -42,6 +42,9 @@ final class PrimaryReturns {
   /// A return has lasted if the preferred copy is primary this long after it.
   private static final long LASTED_NS = TimeUnit.MINUTES.toNanos(10);
 
+  /// For how long a successor that does not serve holds up the returns of other shards.
+  private static final long SUCCESSOR_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
+
   private final ClusterTable table;
   private final Map<Integer, History> histories = new HashMap<>();
   private volatile List<Integer> wanted = List.of();
@@ -95,7 +98,8 @@ final class PrimaryReturns {
           history.attempts == 0
               && shard.wantedPrimary().equals(facts.primary())
               && (history.servedEpoch > 0) == table.self().equals(facts.primary());
-      isHandingOver |= facts.failover() != GroupFacts.Failover.NONE;
+      isHandingOver |=
+          facts.failover() != GroupFacts.Failover.NONE || awaitsSuccessor(history, facts, nowNs);
       ShardIntent intent = hosted.spec == null ? null : hosted.spec.intent();
       RosterStatus status = hosted.rosterStatus();
       if (intent != null && status != null) {
@@ -135,6 +139,14 @@ final class PrimaryReturns {
     if (shard.wantedPrimary().equals(facts.primary()) && nowNs - history.attemptNs > LASTED_NS) {
       history.attempts = 0;
     }
+  }
+
+  /// The successor serves only once its standbys follow it.
+  private static boolean awaitsSuccessor(History history, GroupFacts facts, long nowNs) {
+    return history.attempts > 0
+        && nowNs - history.attemptNs < SUCCESSOR_WAIT_NS
+        && facts.role() != GroupFacts.Role.PRIMARY
+        && facts.link().state() != GroupFacts.LinkState.CONNECTED;
   }
 
   private boolean asks(History history, MapShard shard, ShardIntent intent, GroupFacts facts) {
