@@ -259,12 +259,14 @@ final class NodeTierTest {
     node.restart(options(store));
     info.await("list_requests", requests -> requests > 60);
     assertThat(packs()).isEqualTo(before);
+    assertThat(Tool.doctor(site.address())).contains("that no node has");
     String holder =
         Tool.tier("status", site.address()).success().replaceAll("(?s).*--holder ", "").strip();
 
     Tool.tier("forget", site.address(), "--holder", holder).success();
 
     Patience.until(() -> "no packs", () -> packs().isEmpty());
+    assertThat(Tool.doctor(site.address())).doesNotContain("that no node has");
     try (Wire wire = Wire.connect(node.port())) {
       String own = wire.call("TIER", "HOLDERS").children().getFirst().text().split("-", -1)[0];
       assertThat(Tool.tier("forget", site.address(), "--holder", own).failure())

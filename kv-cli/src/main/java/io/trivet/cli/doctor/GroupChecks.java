@@ -29,8 +29,12 @@ final class GroupChecks {
   /// Nodes that refuse promotion, which a rebalance avoids.
   private final List<String> unpromotable;
 
+  /// The nodes in `primary-zone`.
+  private final List<String> preferred;
+
   private GroupChecks(Overview view, List<Patient> nodes) {
     this.unpromotable = nodes.stream().filter(Patient::refusesPromotion).map(Patient::id).toList();
+    this.preferred = nodes.stream().filter(Patient::isInPrimaryZone).map(Patient::id).toList();
     this.view = view;
     this.up = view.nodes().stream().filter(NodeView::isUp).toList();
   }
@@ -225,6 +229,7 @@ final class GroupChecks {
               "Do not stop %s. Start %s, or wait while it catches up.".formatted(primaryId, id)));
     } else if (view.ledBy(primaryId).size() > view.ledBy(id).size() + 1
         && !unpromotable.contains(id)
+        && (preferred.contains(id) || !preferred.contains(primaryId))
         && burdened.add(primaryId)) {
       found.add(
           Finding.warning(

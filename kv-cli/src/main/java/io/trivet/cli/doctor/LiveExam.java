@@ -11,6 +11,7 @@ import io.trivet.cli.node.RoundTrips;
 import io.trivet.cli.node.SideBySide;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
+import io.trivet.storage.gc.ReferenceList;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -111,6 +112,10 @@ final class LiveExam {
       RoundTrips.parse(client.call("CLUSTER", "ROUND-TRIP"))
           .ifPresent(ms -> fields.put(SiteChecks.MEASURED_MS, Integer.toString(ms)));
     }
+    if (!node.info().field("trivet_tier_to").isEmpty()
+        && node.info().field("trivet_tier_problem").isEmpty()) {
+      addHolders(client, fields);
+    }
     return new Patient(
         node.id(),
         node.port().address().toString(),
@@ -119,6 +124,26 @@ final class LiveExam {
         metrics instanceof RespValue.Failure ? Samples.NONE : Samples.parse(metrics.text()),
         clock,
         refused);
+  }
+
+  private static void addHolders(RespClient client, Map<String, String> fields) {
+    try {
+      if (client.call("TIER", "LISTS") instanceof RespValue.Array(List<RespValue> stored)
+          && client.call("TIER", "HOLDERS") instanceof RespValue.Array(List<RespValue> own)) {
+        fields.put(TierChecks.STORED_HOLDERS, holders(stored));
+        fields.put(TierChecks.OWN_HOLDERS, holders(own));
+      }
+    } catch (IOException _) {
+      // A slow store does not make the node count as down.
+    }
+  }
+
+  private static String holders(List<RespValue> lists) throws IOException {
+    List<String> ids = new ArrayList<>();
+    for (RespValue list : lists) {
+      ids.add(ReferenceList.holderOf(list.text().split(" ", 2)[0]));
+    }
+    return String.join(" ", ids);
   }
 
   private static Patient.ClockOffset offset(RespValue time, long askedMs, long answeredMs)

@@ -56,6 +56,10 @@ record Patient(
         || setting("cluster-replica-no-failover").equals("yes");
   }
 
+  boolean isInPrimaryZone() {
+    return !setting("zone").isEmpty() && setting("zone").equals(setting("primary-zone"));
+  }
+
   /// Until the first of its certificates ends.
   double certificateSeconds() {
     return DoubleStream.of(

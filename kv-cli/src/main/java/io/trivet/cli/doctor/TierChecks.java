@@ -3,9 +3,15 @@ package io.trivet.cli.doctor;
 import io.trivet.cli.node.Amounts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The tiering of the nodes that answer.
 final class TierChecks {
+  /// The fields in which [LiveExam] records the holders in the store, and those on a node.
+  static final String STORED_HOLDERS = "tier_stored_holders";
+
+  static final String OWN_HOLDERS = "tier_own_holders";
+
   private static final String TOPIC = "tier";
   private static final double MAX_EXCESS = 1.5;
 
@@ -50,6 +56,24 @@ final class TierChecks {
                 "Keys and small values stay local. Unless uploads are still catching up, add disk space or nodes."));
       }
     }
+    if (hasAbandonedHolders(nodes)) {
+      found.add(
+          Finding.warning(
+              TOPIC,
+              "the object store keeps packs for a directory that no node has",
+              "Run kv tier status, which names its holder."));
+    }
     return found;
+  }
+
+  /// False unless every node has answered.
+  private static boolean hasAbandonedHolders(List<Patient> nodes) {
+    return nodes.stream()
+        .flatMap(node -> Stream.of(node.field(STORED_HOLDERS).split(" ", -1)))
+        .anyMatch(id ->
+            nodes.stream()
+                .allMatch(node ->
+                    node.field(STORED_HOLDERS).contains(id)
+                        && !node.field(OWN_HOLDERS).contains(id)));
   }
 }

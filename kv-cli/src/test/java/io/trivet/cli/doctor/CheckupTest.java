@@ -309,6 +309,14 @@ final class CheckupTest {
   }
 
   @Test
+  void primaryZoneMayHaveMorePrimaries() {
+    cluster.serve(3, "n1", "n3");
+    expectOnly("warning  placement: n1 has 2 primaries");
+    settings.putAll(Map.of("zone", "a", "primary-zone", "a"));
+    expectSilence();
+  }
+
+  @Test
   void pausedRepairIsAProblem() {
     Activity paused = new Activity(7, true, null, List.of(), List.of(), List.of("no room on n2"));
     assertThat(checkup().with(paused).page())
