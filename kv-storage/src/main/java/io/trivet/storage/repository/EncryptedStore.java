@@ -12,7 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// they hold only a time, and must be empty on a full disk.
 ///
 /// Threads: any.
-record EncryptedStore(ObjectStore store, RepositoryKey secret) implements ObjectStore {
+record EncryptedStore(ObjectStore store, RepositoryKey secret, EncryptedRanges ranges)
+    implements ObjectStore {
+  EncryptedStore(ObjectStore store, RepositoryKey secret) {
+    this(store, secret, new EncryptedRanges(store, secret));
+  }
+
   @Override
   public void make() throws IOException {
     store.make();
@@ -31,9 +36,27 @@ record EncryptedStore(ObjectStore store, RepositoryKey secret) implements Object
   @Override
   public byte @Nullable [] get(String key) throws IOException {
     byte[] stored = store.get(storedKey(key));
-    if (stored == null || RepositoryLock.isLock(key)) {
-      return stored;
+    return stored == null || RepositoryLock.isLock(key) ? stored : decrypt(key, stored);
+  }
+
+  /// Not for locks.
+  @Override
+  public byte @Nullable [] get(String key, int offset, int length) throws IOException {
+    String name = storedKey(key);
+    byte[] part = ranges.read(name, offset, length);
+    if (part != null) {
+      return part;
     }
+    byte[] stored = store.get(name);
+    if (stored == null) {
+      return null;
+    }
+    byte[] plain = decrypt(key, stored);
+    ranges.remember(name, stored);
+    return ObjectStore.slice(plain, offset, length);
+  }
+
+  private byte[] decrypt(String key, byte[] stored) throws RepositoryException {
     byte[] plain = secret.decrypt(key, stored);
     if (plain == null) {
       throw new RepositoryException(

@@ -36,9 +36,12 @@ public final class RepositoryKey {
   private static final int TAG_BYTES = 16;
   private static final int NONCE_BYTES = 12;
   private static final int ID_BYTES = 8;
-  private static final int HEADER_BYTES = MAGIC.length + KEY_BYTES;
+  private static final int AES_BLOCK_BYTES = 16;
   private static final HexFormat HEX = HexFormat.of();
   private static final Pattern NAME = Pattern.compile("(?:[0-9a-f]{2}){17,127}");
+
+  /// Before the ciphertext.
+  static final int HEADER_BYTES = MAGIC.length + KEY_BYTES;
 
   /// By which an object grows.
   static final int OVERHEAD_BYTES = HEADER_BYTES + TAG_BYTES;
@@ -95,13 +98,29 @@ public final class RepositoryKey {
     }
   }
 
+  /// Decrypts a part of an object's ciphertext, which the caller must have authenticated. GCM
+  /// encrypts in counter mode, from the counter 2 on (NIST SP 800-38D).
+  ///
+  /// @param offset within the ciphertext; a multiple of 16
+  byte[] decryptPart(byte[] header, int offset, byte[] part) {
+    byte[] counter =
+        ByteBuffer.allocate(AES_BLOCK_BYTES)
+            .putInt(NONCE_BYTES, 2 + offset / AES_BLOCK_BYTES)
+            .array();
+    return applyKeyStream(objectKey(header), counter, part);
+  }
+
+  private SecretKeySpec objectKey(byte[] header) {
+    return new SecretKeySpec(derive("object " + HEX.formatHex(header, 0, HEADER_BYTES)), "AES");
+  }
+
   private Cipher objectCipher(int mode, String path, byte[] stored)
       throws GeneralSecurityException {
-    byte[] key = derive("object " + HEX.formatHex(stored, 0, HEADER_BYTES));
+
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(
         mode,
-        new SecretKeySpec(key, "AES"),
+        objectKey(stored),
         new GCMParameterSpec(TAG_BYTES * Byte.SIZE, new byte[NONCE_BYTES]));
     cipher.updateAAD(utf8(path));
     return cipher;
@@ -110,7 +129,7 @@ public final class RepositoryKey {
   /// Equal names give equal results, which deduplication needs.
   String encryptName(String name) {
     byte[] tag = nameTag(utf8(name));
-    return HEX.formatHex(tag) + HEX.formatHex(applyKeyStream(tag, utf8(name)));
+    return HEX.formatHex(tag) + HEX.formatHex(applyKeyStream(nameCipher, tag, utf8(name)));
   }
 
   /// Null unless [#encryptName] has made this name.
@@ -119,7 +138,8 @@ public final class RepositoryKey {
       return null;
     }
     byte[] tag = HEX.parseHex(stored, 0, 2 * TAG_BYTES);
-    byte[] name = applyKeyStream(tag, HEX.parseHex(stored, 2 * TAG_BYTES, stored.length()));
+    byte[] name =
+        applyKeyStream(nameCipher, tag, HEX.parseHex(stored, 2 * TAG_BYTES, stored.length()));
     return MessageDigest.isEqual(tag, nameTag(name))
         ? new String(name, StandardCharsets.UTF_8)
         : null;
@@ -135,10 +155,10 @@ public final class RepositoryKey {
     }
   }
 
-  private byte[] applyKeyStream(byte[] iv, byte[] bytes) {
+  private static byte[] applyKeyStream(SecretKeySpec key, byte[] iv, byte[] bytes) {
     try {
       Cipher cipher = Cipher.getInstance("AES/CTR/NoPadding");
-      cipher.init(Cipher.ENCRYPT_MODE, nameCipher, new IvParameterSpec(iv));
+      cipher.init(Cipher.ENCRYPT_MODE, key, new IvParameterSpec(iv));
       return cipher.doFinal(bytes);
     } catch (GeneralSecurityException e) {
       throw unavailable(e);

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,29 @@ final class EncryptionTest {
     assertThat(repository.read(List.of(chunk))).hasBinaryContent(DATA);
     repository.delete(chunk);
     assertThat(raw.list("chunks")).isEmpty();
+  }
+
+  @Test
+  void laterRangesReadAndAuthenticateOnlyTheirBlocks() throws IOException {
+    Random random = new Random(1);
+    byte[] plain = new byte[300_001];
+    random.nextBytes(plain);
+    ObjectStore store = open(KEY);
+    store.put("chunks/a", plain);
+    assertThat(store.get("chunks/a", 5, 7)).isEqualTo(ObjectStore.slice(plain, 5, 7));
+    String name = "chunks/" + raw.list("chunks").getFirst();
+    byte[] stored = raw.get(name);
+    stored[100] ^= 1;
+    raw.put(name, stored);
+
+    for (int i = 0; i < 50; i++) {
+      int offset = random.nextInt(40_000, plain.length);
+      int length = random.nextInt(1, 100_000);
+      assertThat(store.get("chunks/a", offset, length))
+          .isEqualTo(ObjectStore.slice(plain, offset, length));
+    }
+    assertThatThrownBy(() -> store.get("chunks/a", 5, 7)).hasMessageContaining("corrupt");
+    assertThatThrownBy(() -> open(KEY).get("chunks/a", 200_000, 7)).hasMessageContaining("corrupt");
   }
 
   @Test
