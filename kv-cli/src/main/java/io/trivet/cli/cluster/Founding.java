@@ -45,7 +45,7 @@ record Founding(List<Founder> founders, ClusterMap map) {
     requireDistinctNames(founders);
     ClusterMap begun = begun(founders);
     if (begun == null) {
-      requireTlsPortsAlike(founders);
+      requireCompatible(founders);
       return new Founding(founders, plan(founders, shards, copies));
     }
     if (shards != null && shards != begun.shards().size()) {
@@ -122,11 +122,11 @@ record Founding(List<Founder> founders, ClusterMap map) {
     }
   }
 
-  static void requireTlsPortsAlike(List<Founder> founders) throws IOException {
-    String difference =
-        TlsPorts.difference(
-            founders.stream().map(Founder::node).toList(),
-            SideBySide.ask(founders, founder -> NodeInfo.ask(founder.port())));
+  static void requireCompatible(List<Founder> founders) throws IOException {
+    List<MapNode> nodes = founders.stream().map(Founder::node).toList();
+    List<NodeInfo> infos = SideBySide.ask(founders, founder -> NodeInfo.ask(founder.port()));
+    TierLocations.requireEqual(nodes, infos);
+    String difference = TlsPorts.difference(nodes, infos);
     if (!difference.isEmpty()) {
       throw new IOException(difference);
     }

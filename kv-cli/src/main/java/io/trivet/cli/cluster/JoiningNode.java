@@ -34,7 +34,7 @@ record JoiningNode(LeaderClient cluster, ClientPort port, String offer) {
   static JoiningNode check(LeaderClient cluster, ClientPort port) throws IOException {
     Founder node = Founder.ask(port);
     if (node.map() == null) {
-      requireUsableAddresses(cluster, node);
+      requireCompatible(cluster, node);
     }
     return new JoiningNode(cluster, port, send(cluster, port, List.of("DRYRUN")));
   }
@@ -90,16 +90,15 @@ record JoiningNode(LeaderClient cluster, ClientPort port, String offer) {
   }
 
   /// The checks of `kv cluster create` that no node can make.
-  private static void requireUsableAddresses(LeaderClient cluster, Founder joining)
-      throws IOException {
+  private static void requireCompatible(LeaderClient cluster, Founder joining) throws IOException {
     List<MapNode> nodes = new ArrayList<>(cluster.map().nodes());
     nodes.add(joining.node());
     String problem = Ports.loopbackConflict(nodes);
     if (problem == null) {
-      problem =
-          TlsPorts.difference(
-              List.of(Founder.ask(cluster.port()).node(), joining.node()),
-              List.of(NodeInfo.ask(cluster.port()), NodeInfo.ask(joining.port())));
+      List<MapNode> pair = List.of(Founder.ask(cluster.port()).node(), joining.node());
+      List<NodeInfo> infos = List.of(NodeInfo.ask(cluster.port()), NodeInfo.ask(joining.port()));
+      TierLocations.requireEqual(pair, infos);
+      problem = TlsPorts.difference(pair, infos);
     }
     if (!problem.isEmpty()) {
       throw new IOException("cannot join the cluster: " + problem);

@@ -51,7 +51,7 @@ record RestoreRun(Founding founding, @Nullable RestorePlan plan) {
     if (nodes.stream().anyMatch(node -> node.map() != null)) {
       return resume(nodes, request);
     }
-    Founding.requireTlsPortsAlike(nodes);
+    Founding.requireCompatible(nodes);
     SideBySide.require(ports, port -> new RestoreTarget(port, request).uploaded() != null);
     RestorePlan plan = moment.chooseLatestByDefault(place);
     ClusterMap map = place(plan, nodes);
