@@ -8,11 +8,13 @@ import io.trivet.it.group.Patience;
 import io.trivet.it.mirror.TestSite;
 import io.trivet.it.nemesis.Command;
 import io.trivet.it.process.NodeProcess;
+import io.trivet.it.wire.Wire;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -104,6 +106,52 @@ final class ClusterTierIT {
     cluster.done("restore %s @1 @2 @3 --yes --tier-to %s".formatted(backups, second));
     cluster.awaitWhole();
     data.verify(cluster.port(2));
+  }
+
+  @Test
+  void standbyWithFullMemoryKeepsThePrimarysHotValuesForAnOutage() throws Exception {
+    ColdData data = new ColdData(40);
+    cluster.options("--tier-local-size=1").create("--shards=1");
+    data.write(cluster.port(1));
+    for (int node = 1; node <= 2; node++) {
+      new TierInfo(cluster.port(node))
+          .await("remote_bytes", bytes -> bytes > 39L * ColdData.GROUP_BYTES);
+    }
+    cluster.options("--tier-local-size=40mb", "--maxmemory=8mb");
+    assertThat(cluster.process(1).terminate()).isZero();
+    cluster.start(1);
+    cluster.awaitWhole();
+    assertThat(cluster.process(2).terminate()).isZero();
+    TestSite first = new TestSite(cluster.port(1));
+    first.run(
+        IntStream.range(0, 2_500)
+            .mapToObj(i -> "SET filler" + i + " " + ColdData.value(i))
+            .toArray(String[]::new));
+    try (Wire wire = cluster.connect(1)) {
+      ColdData.verify(wire, 4);
+      ColdData.verify(wire, 4);
+    }
+    cluster.start(2);
+    cluster.awaitWhole();
+    new TierInfo(cluster.port(2)).awaitLastRead();
+
+    store.proxy.set(StoreProxy.Mode.HUNG);
+    cluster.kill(1);
+    cluster.served(3, "SET", "new", "1");
+
+    try (Wire wire = cluster.connect(3)) {
+      ColdData.verify(wire, 4);
+      assertThat(wire.call("GET", "{5}0").text()).startsWith("TIERDOWN");
+    }
+  }
+
+  @Test
+  void nodeWithAnotherStoreCannotJoin() {
+    cluster.create("--shards=1");
+    cluster.options("--tier-to=" + folder).start(4);
+
+    assertThat(cluster.kv("add-node @4 @1 --yes").output())
+        .contains("tier-to must be equal on all nodes");
   }
 
   @Test

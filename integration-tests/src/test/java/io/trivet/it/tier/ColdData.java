@@ -107,7 +107,7 @@ record ColdData(int groups) {
     }
   }
 
-  private static void verify(Wire wire, int group) throws IOException {
+  static void verify(Wire wire, int group) throws IOException {
     List<String> values =
         IntStream.range(0, ELEMENTS).mapToObj(i -> value((long) group * ELEMENTS + i)).toList();
     String keys =

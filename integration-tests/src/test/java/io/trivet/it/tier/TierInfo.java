@@ -3,6 +3,8 @@ package io.trivet.it.tier;
 import io.trivet.it.group.Patience;
 import io.trivet.it.mirror.TestSite;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
@@ -27,6 +29,21 @@ record TierInfo(int port) {
             .filter(line -> line.startsWith(PREFIX + "reads_total"))
             .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
             .sum();
+  }
+
+  /// Waits until there have been [#reads], and then none for a while.
+  void awaitLastRead() {
+    AtomicLong last = new AtomicLong();
+    AtomicLong changedNs = new AtomicLong();
+    Patience.until(
+        () -> "reads that end",
+        () -> {
+          long now = reads();
+          if (last.getAndSet(now) != now) {
+            changedNs.set(System.nanoTime());
+          }
+          return now > 0 && System.nanoTime() - changedNs.get() > TimeUnit.SECONDS.toNanos(15);
+        });
   }
 
   void await(String field, LongPredicate isReached) {

@@ -528,6 +528,11 @@ final class Following implements StandbyCopy, LinkListener {
   }
 
   @Override
+  public boolean keepsHotValuesLocal() {
+    return preloader.keepsValuesLocal();
+  }
+
+  @Override
   public void preload(List<HotKeys.Name> names, Runnable done) {
     preloader.load(names, done);
   }

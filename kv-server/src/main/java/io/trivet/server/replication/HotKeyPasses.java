@@ -17,6 +17,9 @@ final class HotKeyPasses {
 
   private static final long MIN_PAUSE_NS = 10_000 * Clock.NS_PER_MS;
 
+  /// The default `tier-idle-ms`.
+  private static final long MAX_TIERED_PAUSE_NS = 600_000 * Clock.NS_PER_MS;
+
   private final LinkChannel link;
   private final StandbyCopy copy;
   private final LongConsumer request;
@@ -53,7 +56,12 @@ final class HotKeyPasses {
       request.accept(cursor);
     } else {
       isRunning = false;
-      dueNs = pageBeganNs + Math.max(MIN_PAUSE_NS, PASS_PAUSES * (pageBeganNs - passBeganNs));
+      dueNs =
+          pageBeganNs
+              + Math.clamp(
+                  PASS_PAUSES * (pageBeganNs - passBeganNs),
+                  MIN_PAUSE_NS,
+                  copy.keepsHotValuesLocal() ? MAX_TIERED_PAUSE_NS : Long.MAX_VALUE);
     }
   }
 

@@ -93,6 +93,11 @@ public interface StandbyCopy {
     return HotKeys.END;
   }
 
+  /// Whether it needs the hot keys again and again, to keep their values out of the object store.
+  default boolean keepsHotValuesLocal() {
+    return false;
+  }
+
   /// Loads keys into memory in the background; `done` is told on any thread, unless the copy
   /// closes.
   default void preload(List<HotKeys.Name> names, Runnable done) {

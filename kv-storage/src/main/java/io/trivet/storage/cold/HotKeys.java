@@ -131,11 +131,18 @@ public record HotKeys(long next, List<Name> names) {
       }
     }
 
+    /// With tiering, a standby would pay for a value that no client has read.
+    private boolean isOnlyLookedUp(long record) {
+      return keyspace.deferred().isEnabled()
+          && RecordDescriptor.isFlagged(record, RecordDescriptor.VALUE_COLD);
+    }
+
     private void visit(SlotTable table, int cell) {
       cells++;
       int database = table.space().database();
       long record = database < 0 || table.isTombstone(cell) ? 0 : table.record(cell);
       if (record != 0
+          && !isOnlyLookedUp(record)
           && RecordDescriptor.keyLength(record) <= MAX_KEY_BYTES
           && keyspace.accessClock().idleMs(RecordDescriptor.access(record), nowMs) <= MAX_IDLE_MS) {
         byte[] key = new byte[RecordDescriptor.keyLength(record)];

@@ -11,11 +11,15 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Loads another copy's [HotKeys] into spare memory. Of a large value it loads only the entry.
+/// Loads another copy's [HotKeys] into spare memory. Of a large value it loads only the entry. With
+/// tiering it also keeps their values on the disk, for a failover while the store is down.
 ///
 /// Threads: any. It reads on the cold readers, in short turns, so that clients' reads pass it.
 public final class KeyPreloader {
   private static final Logger LOG = LoggerFactory.getLogger(KeyPreloader.class);
+
+  /// Of a larger value the primary may use only a small part.
+  private static final long MAX_KEPT_BYTES = 1 << 20;
 
   private final Keyspace keyspace;
   private final Residence residence;
@@ -41,8 +45,16 @@ public final class KeyPreloader {
     this.hasSpareMemory = hasSpareMemory;
   }
 
+  /// Whether it keeps values out of the object store, which lasts only for `tier-idle-ms`.
+  public boolean keepsValuesLocal() {
+    return entries.hasPacks();
+  }
+
   /// The first cursor from `from` on whose page is worth asking for, or [HotKeys#END].
   public long nextCursor(long from) {
+    if (keepsValuesLocal()) {
+      return from;
+    }
     return hasSpareMemory.getAsBoolean() ? HotKeys.skipResident(keyspace, from) : HotKeys.END;
   }
 
@@ -60,7 +72,7 @@ public final class KeyPreloader {
   private void turn(Iterator<HotKeys.Name> names, Runnable done) {
     long beganNs = clock.monotonicNs();
     while (!pool.isClosed() && clock.monotonicNs() - beganNs < ColdLoad.TURN_NS) {
-      if (!names.hasNext() || !hasSpareMemory.getAsBoolean()) {
+      if (!names.hasNext() || !(keepsValuesLocal() || hasSpareMemory.getAsBoolean())) {
         done.run();
         return;
       }
@@ -77,7 +89,10 @@ public final class KeyPreloader {
     int space = keyspace.databases().space(name.database()).id();
     ColdKey key = residence.coldKey(space, keyspace.slotOf(name.key()), name.key(), false);
     try {
-      if (entries.loadEntry(key, clock.wallMs()) > 0) {
+      if (keepsValuesLocal()) {
+        entries.keepLocal(key, MAX_KEPT_BYTES);
+      }
+      if (hasSpareMemory.getAsBoolean() && entries.loadEntry(key, clock.wallMs()) > 0) {
         loadedKeys.increment();
       }
     } catch (StoreException e) {

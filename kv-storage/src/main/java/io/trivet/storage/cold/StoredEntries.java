@@ -24,6 +24,7 @@ import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.RowsDecoder;
 import io.trivet.storage.value.ValueType;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -114,6 +115,48 @@ final class StoredEntries {
       }
     }
     return install(key, row, value, nowMs);
+  }
+
+  /// Keeps a key's value on the local disk, unless its chunks or pages exceed `maxBytes`.
+  void keepLocal(ColdKey key, long maxBytes) throws StoreException {
+    byte[] row = rowOf(key);
+    byte[] start = store.with(RemoteReads.STUB).get(row);
+    if (start == null) {
+      return;
+    }
+    store.keepLocal(row);
+    EntryRow entry = read(key, start);
+    if (entry.isInPieces() && entry.stringLength() <= maxBytes) {
+      keepRows(
+          new StoreKey()
+              .pieces(key.space(), key.slot(), key.key().array(), entry.chunksVersion())
+              .copy(),
+          maxBytes);
+    } else if (entry.kind().isExpanded()) {
+      keepRows(new StoreKey().rows(key.space(), key.slot(), key.key().array()).copy(), maxBytes);
+    }
+  }
+
+  private void keepRows(byte[] prefix, long maxBytes) throws StoreException {
+    List<byte[]> names = new ArrayList<>();
+    long bytes = 0;
+    try (StoreCursor cursor = store.cursor(prefix, StoreKey.behind(prefix))) {
+      while (cursor.next()) {
+        names.add(cursor.key());
+        bytes += (long) names.getLast().length + cursor.valueLength();
+        if (bytes > maxBytes) {
+          return;
+        }
+      }
+    }
+    for (byte[] name : names) {
+      store.keepLocal(name);
+    }
+  }
+
+  /// See [CheckpointStore#hasPacks].
+  boolean hasPacks() {
+    return store.hasPacks();
   }
 
   private long loadBlocks(ColdKey key) throws StoreException {

@@ -152,6 +152,15 @@ public final class TieredRows {
     }
   }
 
+  void keepLocal(byte[] key) throws StoreException {
+    reads.add(key);
+    byte[] row = mayCache ? local.get(key) : null;
+    Stub stub = row == null ? null : catalog.stubIn(row);
+    if (row != null && stub != null && !stub.isCachedIn(row)) {
+      replace(List.of(Replacement.of(key, row, catalog.cachedRow(reader.read(stub), stub))));
+    }
+  }
+
   void write(StoreBatch batch) throws StoreException {
     batch.forEachPut((key, _) -> writes.add(key));
     locked(() -> local.write(batch));

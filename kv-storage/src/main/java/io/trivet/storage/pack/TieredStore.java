@@ -78,6 +78,16 @@ public record TieredStore(TieredRows rows, RemoteReads mode, boolean mayDefer)
   }
 
   @Override
+  public boolean hasPacks() {
+    return !rows.catalog().packs().isEmpty();
+  }
+
+  @Override
+  public void keepLocal(byte[] key) throws StoreException {
+    rows.keepLocal(key);
+  }
+
+  @Override
   public byte @Nullable [] get(byte[] key) throws StoreException {
     byte[] row = rows.local().get(key);
     return row == null ? null : resolve(key, row);

@@ -41,6 +41,14 @@ public interface CheckpointStore extends AutoCloseable {
     return row;
   }
 
+  /// Whether any value has moved to an object store.
+  default boolean hasPacks() {
+    return false;
+  }
+
+  /// Counts a row as used, and brings a remote value back to the disk if that has room.
+  default void keepLocal(byte[] key) throws StoreException {}
+
   /// Whether it may have remote values.
   default boolean isTiered() {
     return false;
