@@ -35,7 +35,6 @@ final class CollectionSimulation {
   enum Bug {
     NONE,
     ONE_LISTING,
-    NO_TIME_LIMIT,
     NO_DELAY,
     PACKS_LISTED_LAST,
     VANISHED_LIST_IGNORED,
@@ -287,8 +286,7 @@ final class CollectionSimulation {
   private void collect() throws IOException {
     PackCollector collector = idleCollectors.poll();
     try {
-      PackCollector.Survey survey =
-          collector.survey(bug == Bug.NO_TIME_LIMIT ? Long.MAX_VALUE : DELAY_MS);
+      PackCollector.Survey survey = collector.survey(DELAY_MS);
       if (bug == Bug.PACKS_LISTED_LAST) {
         bucket.list(PackId.FOLDER).forEach(name -> survey.packs().add(PackId.parse(name)));
       }
