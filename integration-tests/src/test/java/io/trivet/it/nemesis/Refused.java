@@ -18,6 +18,7 @@ final class Refused extends Exception {
           "BUSY",
           "EXECABORT",
           "MISCONF",
+          "TIERDOWN",
           "OOM");
 
   /// @param text of the error

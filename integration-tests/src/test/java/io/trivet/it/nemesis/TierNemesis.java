@@ -7,23 +7,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Adds outages of a tier's directory to another nemesis. The history's values are too small to
 /// move, so it appends to large ones itself.
 final class TierNemesis implements Nemesis {
-  private static final int KEYS = 96;
-  private static final int VALUE_BYTES = 2_048;
+  private static final int KEYS = 192;
+  private static final int CLIENTS = 6;
+
+  /// Together they exceed `maxmemory`.
+  private static final int VALUE_BYTES = 64 << 10;
+
   private static final int LIST_ELEMENTS = 8;
   private static final Pattern TOKEN = Pattern.compile("<(\\d+)>");
 
@@ -31,9 +36,10 @@ final class TierNemesis implements Nemesis {
   private final Random random;
   private final List<List<Integer>> acknowledged =
       Stream.<List<Integer>>generate(ArrayList::new).limit(KEYS).toList();
-  private final Set<Integer> inDoubt = new HashSet<>();
+  private final Set<Integer> inDoubt = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger tokens = new AtomicInteger();
   private Path store;
-  private int refused;
+  private final AtomicInteger refused = new AtomicInteger();
   private int outages;
 
   TierNemesis(Nemesis other, long seed) {
@@ -48,6 +54,7 @@ final class TierNemesis implements Nemesis {
     return List.of(
         "tier-to " + store,
         "tier-local-size 1",
+        "maxmemory 4mb",
         "tier-delete-delay-ms 4000",
         "checkpoint-interval-ms 500");
   }
@@ -55,21 +62,17 @@ final class TierNemesis implements Nemesis {
   @Override
   public void haunt(Scene scene, long untilNs) throws InterruptedException {
     ClusterRequests requests = new ClusterRequests(scene);
-    new Ballast(scene).write();
-    for (int key = 0; key < KEYS; key++) {
-      String padding = "x".repeat(VALUE_BYTES);
-      requests.insist(
-          key % 2 == 0
-              ? List.of("SET", name(key), padding)
-              : Command.behind(
-                  List.of("RPUSH", name(key)), Collections.nCopies(LIST_ELEMENTS, padding)));
+    long startNs = System.nanoTime();
+    if (outages == 0) {
+      load(scene, requests);
     }
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      long endNs = untilNs + System.nanoTime() - startNs;
       List<Future<Boolean>> tasks =
-          List.of(
-              threads.submit(() -> append(requests, untilNs)),
-              threads.submit(() -> interruptStore(scene, untilNs)));
-      other.haunt(scene, untilNs);
+          new ArrayList<>(List.of(threads.submit(() -> interruptStore(scene, endNs))));
+      IntStream.range(0, CLIENTS)
+          .forEach(client -> tasks.add(threads.submit(() -> append(requests, client, endNs))));
+      other.haunt(scene, endNs);
       for (Future<Boolean> task : tasks) {
         task.get();
       }
@@ -78,9 +81,25 @@ final class TierNemesis implements Nemesis {
     }
   }
 
-  private boolean append(ClusterRequests requests, long untilNs) throws InterruptedException {
-    for (int token = 0; System.nanoTime() < untilNs; token++) {
-      int key = random.nextInt(KEYS);
+  private static void load(Scene scene, ClusterRequests requests) throws InterruptedException {
+    new Ballast(scene).write();
+    for (int key = 0; key < KEYS; key++) {
+      String padding = "x".repeat(VALUE_BYTES);
+      requests.insist(
+          key % 2 == 0
+              ? List.of("SET", name(key), padding)
+              : Command.behind(
+                  List.of("RPUSH", name(key)),
+                  Collections.nCopies(
+                      LIST_ELEMENTS, padding.substring(0, VALUE_BYTES / LIST_ELEMENTS))));
+    }
+  }
+
+  private boolean append(ClusterRequests requests, int client, long untilNs)
+      throws InterruptedException {
+    while (System.nanoTime() < untilNs) {
+      int token = tokens.incrementAndGet();
+      int key = client + CLIENTS * random.nextInt(KEYS / CLIENTS);
       WireReply reply =
           requests.ask(
               1 + random.nextInt(3),
@@ -88,14 +107,14 @@ final class TierNemesis implements Nemesis {
       if (reply != null && !reply.isError()) {
         acknowledged.get(key).add(token);
       } else if (reply != null && reply.text().startsWith("TIERDOWN")) {
-        refused++;
+        refused.incrementAndGet();
       } else {
         inDoubt.add(token);
       }
       if (reply != null && reply.text().startsWith("TIERCORRUPT")) {
         requests.scene().note(name(key) + ": " + reply.text());
       }
-      Nemesis.last(30);
+      Nemesis.last(100);
     }
     return true;
   }
@@ -125,9 +144,7 @@ final class TierNemesis implements Nemesis {
                   key % 2 == 0
                       ? List.of("GET", name(key))
                       : List.of("LRANGE", name(key), "0", "-1"));
-      String text =
-          reply.text()
-              + reply.children().stream().map(WireReply::text).collect(Collectors.joining());
+      String text = reply.text();
       List<Integer> found =
           TOKEN
               .matcher(text)
@@ -141,15 +158,15 @@ final class TierNemesis implements Nemesis {
                 .formatted(name(key), found, acknowledged.get(key), text));
       }
     }
-    if (store.resolve("packs").toFile().list().length == 0) {
-      scene.note("no value has moved");
+    if (refused.get() == 0) {
+      scene.note("no command has met an outage of the store");
     }
   }
 
   @Override
   public String summary() {
     return "%d store outages, %d appends, %d TIERDOWN"
-        .formatted(outages, acknowledged.stream().mapToInt(List::size).sum(), refused);
+        .formatted(outages, acknowledged.stream().mapToInt(List::size).sum(), refused.get());
   }
 
   private static String name(int key) {
