@@ -64,7 +64,8 @@ public final class SnapshotMaker implements AutoCloseable {
   }
 
   /// Where the files of an image go, for a snapshot in `folder`. They must be durable for the
-  /// snapshot to be; files that end with `.sst` are never changed, and may be hard links.
+  /// snapshot to be; files that end with `.sst` or `.blob` are never changed, and may be hard
+  /// links.
   public static Path imageFolder(Path folder) {
     return DataDirectory.incoming(folder);
   }

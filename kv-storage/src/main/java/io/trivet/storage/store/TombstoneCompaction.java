@@ -139,6 +139,11 @@ final class TombstoneCompaction implements AutoCloseable {
         collectIfRequested();
       } catch (RocksDBException e) {
         LOG.warn("cannot search the checkpoint for deleted rows reason={}", e.getMessage());
+        Range waiting = range;
+        if (waiting != null) {
+          range = null;
+          waiting.done.complete(false);
+        }
       }
     }
   }
