@@ -3,6 +3,7 @@ package io.trivet.it.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.backup.Tool;
+import io.trivet.it.group.Patience;
 import io.trivet.it.manual.CodeBlock;
 import io.trivet.it.process.NodeProcess;
 import io.trivet.it.process.RedisProcess;
@@ -12,8 +13,10 @@ import io.trivet.it.wire.WireReply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -514,13 +517,32 @@ final class NodeMirrorTest {
   }
 
   @Test
-  void siteWhoseLinkIsRemovedWritesNothingWhileIdle() throws Exception {
+  void siteWhoseLinkIsRemovedNeitherWritesNorKeepsWalForIt() throws Exception {
     link.create().awaitState("following").kv("remove").success();
     List<String> before = List.of(walEnd(a), walEnd(b));
-
-    Thread.sleep(2_500); // two heartbeats of the runner, which is still there
-
+    link.await("more attempts of the runner", requests(a, 3));
     assertThat(List.of(walEnd(a), walEnd(b))).isEqualTo(before);
+
+    a.run("CONFIG SET wal-keep-size 0");
+    overflowWal();
+    overflowWal();
+    assertThat(
+            Double.parseDouble(
+                a.ask("METRICS").replaceAll("(?s).*\ntrivet_log_size_bytes\\S* (\\S+).*", "$1")))
+        .isLessThan(135e6);
+  }
+
+  /// Holds once the site's count of MIRROR calls has grown so many times.
+  private static Patience.Condition requests(TestSite site, int times) {
+    Set<List<String>> seen = new HashSet<>();
+    return () -> {
+      seen.add(
+          site.ask("INFO commandstats")
+              .lines()
+              .filter(line -> line.startsWith("cmdstat_mirror"))
+              .toList());
+      return seen.size() > times;
+    };
   }
 
   private static String walEnd(TestSite site) throws IOException {
