@@ -17,6 +17,7 @@ final class Patience {
   private static final Set<String> PASSING =
       Set.of(
           "MISCONF",
+          "TIERDOWN",
           "SHARDDOWN",
           "CLUSTERDOWN",
           "INDOUBT",

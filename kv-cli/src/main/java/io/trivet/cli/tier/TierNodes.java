@@ -91,7 +91,7 @@ final class TierNodes {
                 ? unknown.add(port.address() + " has no tier-to")
                 : tiered.add(new Node(port, fields));
       } catch (IOException e) {
-        unknown.add(port.address() + " does not answer: " + e.getMessage());
+        unknown.add(String.valueOf(e.getMessage()));
       }
     }
     if (tiered.isEmpty()) {

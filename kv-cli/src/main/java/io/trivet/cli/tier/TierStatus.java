@@ -111,8 +111,12 @@ final class TierStatus implements Callable<Integer> {
         .map(list -> list.split(" ", -1))
         .filter(words -> !present.contains(words[0]))
         .map(words ->
-            "holder %s (node '%s', shard %s) keeps packs for a directory that none of these nodes has. If that is gone for good, run kv tier forget --holder %1$s"
-                .formatted(ReferenceList.holderOf(words[0]), words[1], words[2]))
+            "holder %s (node '%s', shard %s) keeps packs for a directory that none of these nodes has. If that is gone for good, run kv tier forget %s --holder %1$s"
+                .formatted(
+                    ReferenceList.holderOf(words[0]),
+                    words[1],
+                    words[2],
+                    found.tiered().getFirst().port().address()))
         .distinct()
         .toList();
   }
