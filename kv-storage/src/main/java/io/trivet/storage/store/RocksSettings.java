@@ -60,6 +60,8 @@ final class RocksSettings implements AutoCloseable {
   /// Persistent: never change, never reuse.
   static final CompressionType BLOB_COMPRESSION = CompressionType.LZ4_COMPRESSION;
 
+  private static final long MIN_FILE_BYTES = 4 << 20;
+  private static final int MIN_FILES_PER_VOLUME = 32;
   private static final long SYNC_STEP_BYTES = 1 << 20;
   private static final long LOG_FILE_BYTES = 4 << 20;
   private static final long MANIFEST_BYTES = 16 << 20;
@@ -111,6 +113,12 @@ final class RocksSettings implements AutoCloseable {
 
   Options options() {
     return options;
+  }
+
+  /// RocksDB allocates the whole of a file before it writes any, which could fill a small volume.
+  void fitFilesTo(long volumeBytes) {
+    options.setTargetFileSizeBase(
+        Math.clamp(volumeBytes / MIN_FILES_PER_VOLUME, MIN_FILE_BYTES, FILE_BYTES));
   }
 
   CompactionPace pace() {

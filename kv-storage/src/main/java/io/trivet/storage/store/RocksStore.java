@@ -84,6 +84,7 @@ final class RocksStore implements CheckpointStore {
     requireSpellable(directory);
     RocksDB.loadLibrary();
     RocksSettings settings = new RocksSettings(options, isNew);
+    settings.fitFilesTo(directory.resolveSibling("").toFile().getTotalSpace());
     RocksDB database = null;
     try {
       database = openWithAllFiles(directory, settings, options.openFiles());

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -269,11 +270,26 @@ final class TombstoneCompaction implements AutoCloseable {
       for (int level = 0; level < database.numberLevels() - 1; level++) {
         isComplete &= moveDown(wanted, level);
       }
+      if (!isComplete && mayCompact()) {
+        compactSmallestFile();
+      }
       collectBlobs(false);
     } finally {
       range = null;
       wanted.done.complete(isComplete);
     }
+  }
+
+  /// After a compaction has filled the disk, RocksDB refuses each one whose input does not fit
+  /// twice, although stubs leave little output. That lasts until the input of the last compaction
+  /// that it has accepted would fit, which this one makes small.
+  private void compactSmallestFile() {
+    List<LiveFileMetaData> files = database.getLiveFilesMetaData();
+    int lastLevel = files.stream().mapToInt(LiveFileMetaData::level).max().orElse(0);
+    files.stream()
+        .filter(file -> file.level() == lastLevel && !file.beingCompacted())
+        .min(Comparator.comparingLong(LiveFileMetaData::size))
+        .ifPresent(file -> compact(file, lastLevel, FILE_BYTES, 0));
   }
 
   private void collectIfRequested() throws RocksDBException {
