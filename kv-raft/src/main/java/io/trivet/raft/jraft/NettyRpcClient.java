@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 final class NettyRpcClient implements RpcClient {
 
   private static final int CONNECT_MS = 20;
+  private static final int PING_TIMEOUT_MS = 2_000;
 
   /// The answer to a ping.
   private static final Message CONNECTED = ErrorResponse.newBuilder().setErrorCode(0).build();
@@ -90,6 +91,19 @@ final class NettyRpcClient implements RpcClient {
       var _ = link(endpoint).connect();
     }
     return checkConnection(endpoint);
+  }
+
+  /// Begins to connect, or else pings: the other end closes a silent connection, or may have
+  /// restarted unnoticed. Does not block.
+  void keepConnected(Endpoint endpoint) {
+    if (checkConnection(endpoint, true)) {
+      ask(
+          endpoint,
+          PingRequest.newBuilder().setSendTimestamp(0).build(),
+          PING_TIMEOUT_MS,
+          Runnable::run,
+          _ -> {});
+    }
   }
 
   /// The peer version of the connection to a member; none without one that has greeted.

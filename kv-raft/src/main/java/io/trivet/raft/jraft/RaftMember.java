@@ -206,11 +206,11 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
     return node.transferLeadershipTo(to.peerId());
   }
 
-  /// Begins to connect to another member, unless it is connected. Does not block.
+  /// See [NettyRpcClient#keepConnected].
   void connectTo(PeerAddress other) {
     if (node.getRpcService() instanceof AbstractClientService service
         && service.getRpcClient() instanceof NettyRpcClient client) { // null once it has stopped
-      var _ = client.checkConnection(other.endpoint(), true);
+      client.keepConnected(other.endpoint());
     }
   }
 

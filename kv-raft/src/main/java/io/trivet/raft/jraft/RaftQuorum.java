@@ -38,6 +38,7 @@ final class RaftQuorum<S, O> implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftQuorum.class);
   private static final int RESEND_MS = 20;
+  private static final long PING_NS = TimeUnit.SECONDS.toNanos(5);
 
   /// The delays after a commit at which the followers are told of it again.
   private static final List<Integer> TELL_AGAIN_MS = List.of(3, 8, 15, 25, 50, 100, 200, 300, 400);
@@ -73,6 +74,7 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   private final IntToLongFunction lastIndex;
   private volatile long raftReadDueNs = System.nanoTime();
   private volatile boolean isClosed;
+  private long pingDueNs = System.nanoTime();
 
   private RaftQuorum(
       QuorumSettings settings,
@@ -393,10 +395,11 @@ final class RaftQuorum<S, O> implements AutoCloseable {
 
   /// A new connection takes up to four round trips, for which a vote or a proposal must not wait.
   private void connectIfDistant(RaftMember member) {
-    if (port.transport().roundTrip().ms() > 0) {
+    if (port.transport().roundTrip().ms() > 0 && System.nanoTime() - pingDueNs >= 0) {
+      pingDueNs = System.nanoTime() + PING_NS;
       for (PeerAddress other : member.committed().members().without(self()).voters()) {
         member.connectTo(other);
-        var _ = peers.checkConnection(other.endpoint(), true);
+        peers.keepConnected(other.endpoint());
       }
     }
   }
