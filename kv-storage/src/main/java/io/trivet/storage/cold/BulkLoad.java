@@ -4,6 +4,7 @@ import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.DeferredKeys;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.PendingTransfers.Name;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreException;
@@ -17,13 +18,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Loads many cold keys at a time, side by side.
 ///
 /// Threads: one asks, the executor's load.
 public final class BulkLoad {
+  private static final Logger LOG = LoggerFactory.getLogger(BulkLoad.class);
+  private static final long TIER_RETRY_NS = 200_000_000;
 
   /// Keys are spread over so many pieces before a piece gets a second one: on a slow disk each
   /// piece can have a thread.
@@ -38,9 +44,14 @@ public final class BulkLoad {
   private final ReadRoom room;
   private final StoredEntries entries;
   private final StoredEntries prefetched;
+  private final DeferredKeys deferred;
   private final Executor executor;
   private final Clock clock;
-  private @Nullable DeferredKeys deferred;
+
+  /// Notes a key whose remote value cannot be read; returns false if the load has to fail.
+  private Predicate<ColdKey> skip;
+
+  private Predicate<ColdKey> isSkipped;
   private long loadedKeys;
 
   /// The threads that load, for an owner who ends them.
@@ -62,6 +73,8 @@ public final class BulkLoad {
     this.residence = new Residence(keyspace);
     this.room = room;
     this.deferred = keyspace.deferred();
+    this.skip = deferred::add;
+    this.isSkipped = deferred::contains;
     this.entries = new StoredEntries(store, residence, room);
     this.prefetched = new StoredEntries(store, residence, new PrefetchRoom(keyspace));
     this.executor = executor;
@@ -69,8 +82,15 @@ public final class BulkLoad {
   }
 
   /// Lets [#whileCold] fail on a remote value that it cannot read, instead of deferring its key.
-  public BulkLoad withoutDeferral() {
-    deferred = null;
+  ///
+  /// @param unreadable gets those keys, on any thread
+  public BulkLoad withoutDeferral(Set<Name> unreadable) {
+    skip =
+        key -> {
+          unreadable.add(new Name(key.space(), key.slot(), key.key()));
+          return true;
+        };
+    isSkipped = key -> unreadable.contains(new Name(key.space(), key.slot(), key.key()));
     return this;
   }
 
@@ -118,7 +138,7 @@ public final class BulkLoad {
           application.run();
           return;
         } catch (ColdMissException e) {
-          if (deferred != null && e.keys().stream().anyMatch(deferred::contains)) {
+          if (e.keys().stream().anyMatch(isSkipped)) {
             throw TierException.unavailable(
                 "a split or a change of the placement rules needs a remote value");
           }
@@ -133,6 +153,27 @@ public final class BulkLoad {
       }
     } finally {
       kept.forEach(residence::release);
+    }
+  }
+
+  /// [#whileCold] for a running standby, which waits for the object store if it can neither apply
+  /// nor defer the frame.
+  public void untilApplied(Runnable application, Runnable makeRoom) throws IOException {
+    for (boolean isFirst = true; ; isFirst = false) {
+      try {
+        whileCold(application, makeRoom);
+        return;
+      } catch (TierException e) {
+        if (!deferred.isEnabled()) {
+          throw e;
+        }
+        if (isFirst) {
+          LOG.warn(
+              "this standby cannot continue without a remote value. See kv tier status reason={}",
+              e.getMessage());
+        }
+        LockSupport.parkNanos(TIER_RETRY_NS);
+      }
     }
   }
 
@@ -162,10 +203,7 @@ public final class BulkLoad {
         () -> {
           try {
             pause.goOn();
-            from.load(
-                piece,
-                nowMs,
-                key -> from.equals(prefetched) || (deferred != null && deferred.add(key)));
+            from.load(piece, nowMs, key -> from.equals(prefetched) || skip.test(key));
           } catch (StoreException e) {
             if (!(e.getCause() instanceof MemoryFullException)) {
               throw new CompletionException(e);

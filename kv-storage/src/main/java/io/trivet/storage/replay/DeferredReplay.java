@@ -24,12 +24,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Applies the frames that [DeferredKeys] lack, from the WAL, on a primary or a standby.
 ///
@@ -43,7 +42,7 @@ public final class DeferredReplay {
   private static final int MAX_ROOM_WAITS = 100;
 
   /// Each decodes the frame again.
-  private static final int MAX_GROUPS = 64;
+  private static final int MAX_ATTEMPTS = 64;
 
   private final Keyspace keyspace;
   private final DeferredKeys deferred;
@@ -52,7 +51,7 @@ public final class DeferredReplay {
   private final Clock clock;
 
   /// The keys whose values were unreadable in this pass.
-  private final Set<Name> blocked = new HashSet<>();
+  private final Set<Name> blocked = ConcurrentHashMap.newKeySet();
 
   /// The keys that were found flushed or dropped, with the end of the WAL at that time.
   private final Map<Name, Long> goneAt = new HashMap<>();
@@ -64,7 +63,7 @@ public final class DeferredReplay {
     this.keyspace = keyspace;
     this.deferred = keyspace.deferred();
     this.log = log;
-    this.loads = new BulkLoad(keyspace, store, loaders, clock).withoutDeferral();
+    this.loads = new BulkLoad(keyspace, store, loaders, clock).withoutDeferral(blocked);
     this.clock = clock;
   }
 
@@ -123,9 +122,10 @@ public final class DeferredReplay {
         for (int at = 0; at < bytes; at += FrameDescriptor.length(reader.address() + at)) {
           apply(applier, reader.address() + at);
           if (clock.monotonicNs() - lockedNs > LOCK_NS) {
-            deferred.lock().unlock();
-            awaitRoom();
-            deferred.lock().lock();
+            letOthersWork();
+            if (blocked.containsAll(deferred.names())) {
+              return;
+            }
             lockedNs = clock.monotonicNs();
           }
           if (rollbacks != deferred.rollbacks()
@@ -138,11 +138,18 @@ public final class DeferredReplay {
     }
   }
 
-  /// Lets eviction and checkpoints catch up, but not for ever.
-  private void awaitRoom() {
+  /// Lets the applier, eviction and checkpoints catch up, but not for ever. The lock is fair, so
+  /// without a pause the applier would get a single frame.
+  private void letOthersWork() {
+    boolean isWanted = deferred.lock().hasQueuedThreads();
+    deferred.lock().unlock();
+    if (isWanted) {
+      LockSupport.parkNanos(LOCK_NS);
+    }
     for (int left = MAX_ROOM_WAITS; left > 0 && !keyspace.hasRoom(0, true); left--) {
       LockSupport.parkNanos(LOCK_NS);
     }
+    deferred.lock().lock();
   }
 
   private void apply(EffectApplier applier, long frame) throws IOException {
@@ -157,31 +164,30 @@ public final class DeferredReplay {
           .filter(name -> deferred.lacks(name, sequence))
           .forEach(names::add);
     }
-    if (!tryApply(
-        applier, sequence, effects, names)) { // one unreadable value must not hold up the others
-      Set<Name> coupled = names.stream().filter(deferred::hasTransfer).collect(Collectors.toSet());
-      names.removeAll(coupled);
-      List<Set<Name>> groups =
-          Stream.concat(Stream.of(coupled), names.stream().map(Set::of)).toList();
-      for (Set<Name> group : groups) {
-        if (groups.size() > MAX_GROUPS || !tryApply(applier, sequence, effects, group)) {
-          blocked.addAll(group);
-        }
+    names.stream()
+        .filter(name -> keyspace.droppedSlots().has(name.space(), name.slot()))
+        .forEach(blocked::add);
+    List<Name> coupled = names.stream().filter(deferred::hasTransfer).toList();
+    for (int attempt = 0;
+        attempt < MAX_ATTEMPTS;
+        attempt++) { // one unreadable value must not hold up the others
+      if (coupled.stream().anyMatch(blocked::contains)) {
+        blocked.addAll(coupled);
+      }
+      names.removeIf(blocked::contains);
+      if (names.isEmpty() || tryApply(applier, sequence, effects, names)) {
+        return;
+      }
+      if (Collections.disjoint(blocked, names) && !blocked.addAll(coupled)) {
+        break;
       }
     }
+    blocked.addAll(names);
   }
 
   private boolean tryApply(
       EffectApplier applier, long sequence, EffectSequence effects, Set<Name> names)
       throws IOException {
-    if (names.isEmpty()) {
-      return true;
-    }
-    if (!Collections.disjoint(blocked, names)
-        || names.stream()
-            .anyMatch(name -> keyspace.droppedSlots().has(name.space(), name.slot()))) {
-      return false;
-    }
     Iterable<EffectRecord> lacking =
         EffectApplier.only(
             effects, effect -> !Collections.disjoint(names, deferred.namesOf(effect)));

@@ -54,6 +54,7 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
   private final Map<Integer, Long> stringLengths = new HashMap<>();
 
   private long gatheredBytes;
+  private boolean waitsForTier;
   private long bytes;
 
   /// A replay while others see to it that memory has room.
@@ -206,8 +207,17 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
     txn.close();
   }
 
+  /// See [BulkLoad#untilApplied].
+  void waitForTier() {
+    waitsForTier = true;
+  }
+
   private void whileCold(Runnable application) throws IOException {
-    loads.whileCold(application, makeRoom);
+    if (waitsForTier) {
+      loads.untilApplied(application, makeRoom);
+    } else {
+      loads.whileCold(application, makeRoom);
+    }
   }
 
   /// The effects of a small frame, which last longer than its payload in native memory.

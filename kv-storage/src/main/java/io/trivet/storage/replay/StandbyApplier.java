@@ -14,14 +14,12 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogReader;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.store.CheckpointStore;
-import io.trivet.storage.store.TierException;
 import io.trivet.storage.thread.Partitions;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Brings a standby's keyspace up to its own log, batch by batch, whether what is there is
@@ -51,8 +49,6 @@ public final class StandbyApplier {
       return new Options(256 << 10, threads, 128);
     }
   }
-
-  private static final long TIER_RETRY_NS = 200_000_000;
 
   private final Keyspace keyspace;
   private final GroupLog log;
@@ -102,6 +98,7 @@ public final class StandbyApplier {
     this.appliedSequence = fromSequence;
     if (fromSequence < wholeSequence) {
       replay = new LogReplay(keyspace, ReplayNeeds.atStart(keyspace, loads.nowMs()), loads);
+      replay.waitForTier();
     }
   }
 
@@ -267,24 +264,9 @@ public final class StandbyApplier {
   private void applyCold(long sequence, long wallTimeMs, long payload, int bytes)
       throws IOException {
     try {
-      while (!tryCold(() -> applier.apply(sequence, wallTimeMs, payload, bytes))) {
-        LockSupport.parkNanos(TIER_RETRY_NS);
-      }
+      loads.untilApplied(() -> applier.apply(sequence, wallTimeMs, payload, bytes), () -> {});
     } catch (CorruptEffectException e) {
       throw LogReplay.unreadable(sequence, e);
-    }
-  }
-
-  /// Returns false if the frame can be neither applied nor deferred until the object store answers.
-  private boolean tryCold(Runnable application) throws IOException {
-    try {
-      loads.whileCold(application, () -> {});
-      return true;
-    } catch (TierException e) {
-      if (!keyspace.deferred().isEnabled()) {
-        throw e;
-      }
-      return false;
     }
   }
 
