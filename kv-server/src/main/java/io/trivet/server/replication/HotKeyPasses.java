@@ -17,8 +17,8 @@ final class HotKeyPasses {
 
   private static final long MIN_PAUSE_NS = 10_000 * Clock.NS_PER_MS;
 
-  /// The default `tier-idle-ms`.
-  private static final long MAX_TIERED_PAUSE_NS = 600_000 * Clock.NS_PER_MS;
+  /// Half the default `tier-idle-ms`.
+  private static final long MAX_TIERED_PAUSE_NS = 300_000 * Clock.NS_PER_MS;
 
   private final LinkChannel link;
   private final StandbyCopy copy;

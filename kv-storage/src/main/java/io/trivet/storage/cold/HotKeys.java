@@ -6,6 +6,7 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.reservation.ReservedException;
+import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.txn.OwnedTxn;
@@ -134,7 +135,8 @@ public record HotKeys(long next, List<Name> names) {
     /// With tiering, a standby would pay for a value that no client has read.
     private boolean isOnlyLookedUp(long record) {
       return keyspace.deferred().isEnabled()
-          && RecordDescriptor.isFlagged(record, RecordDescriptor.VALUE_COLD);
+          && RecordDescriptor.isFlagged(record, RecordDescriptor.VALUE_COLD)
+          && !ColdString.hasRanges(record);
     }
 
     private void visit(SlotTable table, int cell) {

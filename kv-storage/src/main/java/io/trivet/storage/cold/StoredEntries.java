@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// Total: whatever the rows are, a read gives an entry, or null if there is certainly none, or
 /// throws a [StoreException] (I35). Threads: any.
 final class StoredEntries {
+  /// A larger collection is not read only to find that it is too large to keep.
+  private static final int MAX_KEPT_ELEMENTS = 1 << 15;
 
   private final CheckpointStore store;
 
@@ -132,7 +134,7 @@ final class StoredEntries {
               .pieces(key.space(), key.slot(), key.key().array(), entry.chunksVersion())
               .copy(),
           maxBytes);
-    } else if (entry.kind().isExpanded()) {
+    } else if (entry.kind().isExpanded() && entry.elements() <= MAX_KEPT_ELEMENTS) {
       keepRows(new StoreKey().rows(key.space(), key.slot(), key.key().array()).copy(), maxBytes);
     }
   }

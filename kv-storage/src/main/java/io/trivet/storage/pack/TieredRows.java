@@ -24,6 +24,9 @@ import java.util.concurrent.locks.ReentrantLock;
 ///
 /// Threads: any.
 public final class TieredRows {
+  /// Smaller values stay, because a stub would save too little.
+  public static final int MIN_VALUE_BYTES = 256;
+
   private static final int ROWS_PER_LOCK = 64;
 
   private final CheckpointStore local;
@@ -39,6 +42,7 @@ public final class TieredRows {
   private volatile List<StoreCursor> cursorsAtRemoval = List.of();
   private volatile String list = "";
   private volatile boolean mayCache;
+  private volatile boolean holdsHotValues;
 
   /// Another form of a row's value, to be written if the row is still `expected`.
   public record Replacement(Bytes key, Bytes expected, Bytes next) {
@@ -82,6 +86,11 @@ public final class TieredRows {
   /// Sets whether the disk has room for fetched values.
   public void mayCache(boolean hasRoom) {
     mayCache = hasRoom;
+  }
+
+  /// Sets whether the values in use fit on the disk. If not, a standby would fetch them in vain.
+  public void holdsHotValues(boolean fit) {
+    holdsHotValues = fit;
   }
 
   /// Sets the reference list that images name from now on.
@@ -153,10 +162,13 @@ public final class TieredRows {
   }
 
   void keepLocal(byte[] key) throws StoreException {
-    reads.add(key);
-    byte[] row = mayCache ? local.get(key) : null;
+    byte[] row = local.get(key);
     Stub stub = row == null ? null : catalog.stubIn(row);
-    if (row != null && stub != null && !stub.isCachedIn(row)) {
+    if (row == null || (stub == null && row.length < MIN_VALUE_BYTES)) {
+      return;
+    }
+    reads.add(key);
+    if (mayCache && holdsHotValues && stub != null && !stub.isCachedIn(row)) {
       replace(List.of(Replacement.of(key, row, catalog.cachedRow(reader.read(stub), stub))));
     }
   }

@@ -109,4 +109,9 @@ public final class ColdString {
     table.replace(cell, record);
     RecordDescriptor.free(old);
   }
+
+  /// Whether a record is such a string, with some of its bytes.
+  public static boolean hasRanges(long record) {
+    return is(record) && RecordDescriptor.valueLength(record) > HEADER_BYTES;
+  }
 }

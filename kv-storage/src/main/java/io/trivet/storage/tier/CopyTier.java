@@ -33,6 +33,7 @@ public final class CopyTier {
   private static final int HEADROOM_PARTS = 5;
 
   private static final long MAX_STEP_BYTES = 1L << 30;
+  private static final int IDLE_PERIODS_PER_OVERFLOW = 3;
 
   /// For how long a standby expects its primary to upload more.
   private static final long SHARING_WAIT_MS = 5_000;
@@ -56,6 +57,11 @@ public final class CopyTier {
 
   private volatile long localBytes;
   private volatile boolean isReady;
+
+  /// When hot values last had to move, and the share then.
+  private long overflowedMs;
+
+  private long overflowedShare;
   private long rotatedMs;
   private long sharedMs;
   private long siblingPollMs = POLL_MS;
@@ -131,6 +137,9 @@ public final class CopyTier {
     localBytes = rows.local().usedBytes();
     long share = shareBytes();
     rows.mayCache(localBytes < share && copy.spareBytes().getAsLong() > 0);
+    rows.holdsHotValues(
+        share > overflowedShare
+            || nowMs() - overflowedMs > IDLE_PERIODS_PER_OVERFLOW * tier.options().idleMs());
     if (nowMs() - rotatedMs >= tier.options().idleMs()) {
       rotatedMs = nowMs();
       rows.reads().rotate();
@@ -212,6 +221,10 @@ public final class CopyTier {
     for (RowChoice.Use use : RowChoice.Use.values()) {
       boolean mayMove =
           use != RowChoice.Use.HOT || (uploadsAll && stubs.freedBytes() - freedBefore < wanted / 2);
+      if (mayMove && use == RowChoice.Use.HOT) {
+        overflowedMs = nowMs();
+        overflowedShare = share;
+      }
       if (mayMove && sweep.free(wanted - (stubs.freedBytes() - freedBefore), use, uploadsAll)) {
         sweepRest = Rest.NONE;
         return true;

@@ -13,8 +13,6 @@ import java.util.Arrays;
 
 /// Decides which rows may move, and how soon.
 record RowChoice(TieredRows rows, Residence residence) {
-  /// A stub would save too little.
-  private static final int MIN_VALUE_BYTES = 256;
 
   private static final int KEY_LENGTH_AT = 1 + Integer.BYTES + Short.BYTES;
 
@@ -28,7 +26,7 @@ record RowChoice(TieredRows rows, Residence residence) {
   /// Internal keys and the indexes of streams stay. So do small hashes with field expiry, which no
   /// lookup can judge without their value.
   static boolean mayMove(byte[] key, byte[] value) {
-    if (value.length < MIN_VALUE_BYTES
+    if (value.length < TieredRows.MIN_VALUE_BYTES
         || Pack.rowBytes(key.length, value.length) > Pack.USUAL_BYTES
         || space(key) >= Space.STAGING_ID) {
       return false;
