@@ -9,6 +9,7 @@ import data_tools
 import disk
 import failovers
 import forwarding
+import java_tests
 import job_queues
 import large_collections
 import large_data
@@ -62,6 +63,8 @@ SECTIONS = {
     "disk-bytes": Entry(disk.disk_bytes, VALKEY),
     "import": Entry(data_tools.file_import, ("redis",)),
     "backup": Entry(data_tools.backup),
+    "tiering": Entry(java_tests.tiering),
+    "sites": Entry(java_tests.sites),
     "mirrors": Entry(mirrors.mirrors, VALKEY),
     "applications": Entry(applications.applications, BOTH),
     "cache-aside": Entry(applications.cache_aside, VALKEY),

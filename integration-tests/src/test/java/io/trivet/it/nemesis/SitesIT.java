@@ -80,12 +80,15 @@ final class SitesIT {
     awaitPrimariesOnN2();
 
     System.out.printf(
-        "median read without / with the delay: %.3f / %.3f ms%n", nearMs, localMs(3, "GET", "a"));
+        "| Median local read without / with the delay | %.2f / %.2f ms |%n",
+        nearMs, localMs(3, "GET", "a"));
     System.out.printf(
-        "median read on n1 / n4: %.3f / %.3f ms%n", localMs(1, "GET", "a"), localMs(4, "GET", "a"));
-    System.out.printf("median MGET of three shards: %.3f ms%n", localMs(4, "MGET", "a", "b", "c"));
+        "| The same on two nodes that share a site and one copy | %.2f / %.2f ms |%n",
+        localMs(1, "GET", "a"), localMs(4, "GET", "a"));
     System.out.printf(
-        "median write at the primary's site: %.1f ms%n", medianMs(2, "SET", "a", "1"));
+        "| Median local MGET of three shards | %.2f ms |%n", localMs(4, "MGET", "a", "b", "c"));
+    System.out.printf(
+        "| Median write at the primary's site | %.0f ms |%n", medianMs(2, "SET", "a", "1"));
     readsSeeEveryAcknowledgedTransaction();
     keyWhoseExtensionIsInFlightDoesNotExpire();
     localReadCountsAsAnAccess();
@@ -146,7 +149,9 @@ final class SitesIT {
     for (String key : KEYS) {
       assertThat(wire(3).read().text()).as(key).isEqualTo("OK");
     }
-    System.out.printf("write outage: %d ms%n", (System.nanoTime() - lostNs) / 1_000_000);
+    System.out.printf(
+        "| Write outage after losing that site | %d ms |%n",
+        (System.nanoTime() - lostNs) / 1_000_000);
     assertThat(call(2, "GET", "a").isError()).isTrue();
 
     ground.heal();

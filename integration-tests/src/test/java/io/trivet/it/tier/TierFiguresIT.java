@@ -9,7 +9,9 @@ import io.trivet.it.process.NodeProcess;
 import io.trivet.it.wire.Wire;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -47,18 +49,19 @@ final class TierFiguresIT {
           .create("--shards=1");
       int port = cluster.port(1);
       long startNs = System.nanoTime();
-      load(port);
+      load(port, KEYS);
       for (int node = 1; node <= 2; node++) {
         TierInfo info = new TierInfo(cluster.port(node));
         info.await("remote_bytes", bytes -> bytes > BYTES - 2 * LOCAL_BYTES);
         info.await("local_bytes", bytes -> bytes <= LOCAL_BYTES);
         System.out.printf(
-            "n%d: checkpoint %d MiB; written and moved at %.1f MiB/s%n",
+            "| Copy %d: checkpoint, which a new copy receives; rate of writing and moving | %d MiB; %.1f MiB/s |%n",
             node,
             info.get("local_bytes") >> 20,
             (info.get("remote_bytes") >> 20) * 1e9 / (System.nanoTime() - startNs));
       }
-      System.out.printf("bucket against live data: %.2f%n", store.packBytes() / (double) BYTES);
+      System.out.printf(
+          "| Bucket size against live data | %.2f |%n", store.packBytes() / (double) BYTES);
       assertThat(store.packBytes()).isLessThan(BYTES * 3 / 2);
 
       read(port, KEYS);
@@ -67,12 +70,12 @@ final class TierFiguresIT {
       long gets = read(port, KEYS);
       long requests = store.proxy.packReads() - before;
       System.out.printf(
-          "random GETs: %d per second, with %.2f requests each%n",
+          "| Random GETs per second of 50 clients; requests per GET | %,d; %.2f |%n",
           gets / SECONDS, requests / (double) gets);
       assertThat(requests).isBetween(gets / 2, gets * 11 / 10);
 
       read(port, BATCH);
-      long healthy = read(port, BATCH);
+
       store.proxy.set(StoreProxy.Mode.HUNG);
       Patience.until(
           () -> "TIERDOWN",
@@ -81,15 +84,30 @@ final class TierFiguresIT {
                   .ask("GET " + ThreadLocalRandom.current().nextInt(KEYS))
                   .startsWith("TIERDOWN"));
       System.out.printf(
-          "GETs in memory with the store hung, against before: %.2f%n",
-          read(port, BATCH) / (double) healthy);
+          "| GETs from memory with the store hung, against a cluster without tiering | %.2f |%n",
+          againstUntiered(port));
     }
   }
 
-  private static void load(int port) throws IOException {
+  /// The median of three alternating rounds, after two that warm the JVMs up.
+  private double againstUntiered(int port) throws Exception {
+    try (ProcessCluster plain =
+        new ProcessCluster(Files.createDirectory(folder.resolve("plain")))
+            .command(_ -> NodeProcess.command(512))) {
+      plain.create("--shards=1");
+      load(plain.port(1), BATCH);
+      double[] ratios = new double[5];
+      for (int round = 0; round < ratios.length; round++) {
+        ratios[round] = read(port, BATCH) / (double) read(plain.port(1), BATCH);
+      }
+      return Arrays.stream(ratios).skip(2).sorted().toArray()[1];
+    }
+  }
+
+  private static void load(int port, int keys) throws IOException {
     byte[] value = new byte[ColdData.VALUE_BYTES];
     try (Wire wire = Wire.connect(port)) {
-      for (int first = 0; first < KEYS; first += BATCH) {
+      for (int first = 0; first < keys; first += BATCH) {
         for (int key = first; key < first + BATCH; key++) {
           ThreadLocalRandom.current().nextBytes(value);
           wire.send(List.of("SET", "" + key, new String(value, StandardCharsets.ISO_8859_1)));
