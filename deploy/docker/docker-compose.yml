@@ -145,7 +145,7 @@ services:
   store:
     image: chrislusf/seaweedfs:4.18
     profiles: [tier]
-    command: server -s3 -ip=127.0.0.1 -ip.bind=127.0.0.1 -s3.ip.bind=0.0.0.0
+    command: server -s3 -master.telemetry=false -ip=127.0.0.1 -ip.bind=127.0.0.1 -s3.ip.bind=0.0.0.0
     environment: [AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY]
     restart: unless-stopped
     security_opt: ["no-new-privileges:true"]
