@@ -13,6 +13,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -151,6 +152,64 @@ final class NodeTierTest {
 
   @Test
   @Tag("servers")
+  void lostPackDefersOnlyItsOwnKeysOfALargeTransaction() throws Exception {
+    site.run(
+        "SET unlucky "
+            + IntStream.range(0, 40)
+                .mapToObj(i -> ColdData.value(-100 - i))
+                .collect(Collectors.joining()));
+    List<Path> before = packs();
+    moveAllOut();
+    List<String> lines = new ArrayList<>(List.of("MULTI", "APPEND unlucky x"));
+    IntStream.range(0, 100).forEach(i -> lines.add("APPEND {%d}%d x".formatted(i / 10, i % 10)));
+    lines.add("EXEC");
+    site.run(lines.toArray(String[]::new));
+    node.kill();
+    for (Path pack : packs()) {
+      if (!before.contains(pack)) {
+        Files.delete(pack);
+      }
+    }
+    Files.move(store, folder.resolve("away"));
+    node.restart(options(store));
+    assertThat(info.get("deferred_keys")).isEqualTo(101);
+
+    Files.move(folder.resolve("away"), store);
+
+    info.await("deferred_keys", keys -> keys == 1);
+    assertThat(site.ask("GET {0}7")).isEqualTo(ColdData.value(7) + "x");
+  }
+
+  @Test
+  @Tag("servers")
+  void mirrorWaitsForItsStoreAndCanBeReseededMeanwhile() throws Exception {
+    try (NodeProcess source = NodeProcess.start(Files.createDirectory(folder.resolve("source")));
+        TestLink link = new TestLink("dr", source.port(), node.port())) {
+      TestSite owner = new TestSite(source.port());
+      owner.run(
+          "MSET m:1 %s m:2 %<s"
+              .formatted(
+                  IntStream.range(0, 40).mapToObj(ColdData::value).collect(Collectors.joining())));
+      link.create("--prefix=m:").awaitState("following");
+      moveAllOut();
+
+      Files.move(store, folder.resolve("away"));
+      String length = owner.ask("APPEND m:1 x");
+      link.awaitOutput("object store");
+      Files.move(folder.resolve("away"), store);
+      link.await("the change", () -> site.ask("STRLEN m:1").equals(length));
+
+      Files.move(store, folder.resolve("away"));
+      long errors = info.get("errors");
+      owner.run("APPEND m:2 x");
+      info.await("errors", count -> count > errors + 3);
+      link.kv("reseed", "--accept-loss").success();
+      link.await("the new seed", () -> site.ask("STRLEN m:2").equals(length));
+    }
+  }
+
+  @Test
+  @Tag("servers")
   void backupRepairsPacksAndRestoresWithoutTheStore() throws Exception {
     Path backups = folder.resolve("backups");
     site.run("APPEND {0}0 x", "SET {0}0 " + ColdData.value(0));
@@ -219,6 +278,17 @@ final class NodeTierTest {
 
   @Test
   @Tag("servers")
+  void checkpointOfARenamedCollectionNeedsNoStore() throws Exception {
+    writeBigHash();
+    moveAllOut();
+    site.run("RENAME big renamed");
+    Files.move(store, folder.resolve("away"));
+
+    assertThat(site.ask("SAVE")).isEqualTo("OK");
+  }
+
+  @Test
+  @Tag("servers")
   void nodeLeavesTieringOnlyWithAllItsValues() throws Exception {
     assertThat(site.ask("CONFIG SET maxmemory-policy allkeys-lru")).contains("noeviction");
     node.terminate();
@@ -234,6 +304,7 @@ final class NodeTierTest {
 
     node.restart();
     DATA.verify(node.port());
+    assertThat(site.ask("INFO persistence")).doesNotContain("trivet_tier");
   }
 
   private List<Path> packs() throws IOException {

@@ -44,6 +44,11 @@ final class LinkFrames {
       return Claims.of(LinkRecords.PIN_KEY, LockMode.SHARED);
     }
 
+    /// See [FrameWork#mayFail].
+    default boolean mayFail() {
+      return true;
+    }
+
     /// About the size of its effects.
     default int bytes() {
       return 0;
@@ -152,6 +157,11 @@ final class LinkFrames {
     @Override
     public int bytes() {
       return RECORD_BYTES + work.bytes();
+    }
+
+    @Override
+    public boolean mayFail() {
+      return work.mayFail();
     }
 
     /// It waits for memory once, and continues even if eviction gives up (M5).

@@ -117,6 +117,12 @@ final class PartApplier implements LinkFrames.Work<LinkRecord> {
     return FRAME_BYTES;
   }
 
+  /// A failure would show the key that is partly built.
+  @Override
+  public boolean mayFail() {
+    return unfinished == null;
+  }
+
   @Override
   public @Nullable Claims claims() {
     if (unfinished != null) {

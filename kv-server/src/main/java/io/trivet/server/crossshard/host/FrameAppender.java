@@ -13,8 +13,10 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.member.Storage;
+import io.trivet.storage.store.TierException;
 import io.trivet.storage.txn.SlotTakenException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -56,6 +58,7 @@ final class FrameAppender {
     long maxBatchBytes = DraftBatches.UNLIMITED;
 
     boolean hasFailedToLoad;
+    boolean waitsForTier;
 
     Pending(FrameWork content, LongConsumer appended) {
       this.content = content;
@@ -209,6 +212,10 @@ final class FrameAppender {
   }
 
   private void reportLoad(Pending frame) {
+    if (frame.waitsForTier) {
+      stalls.ended(frame);
+      return;
+    }
     Cause failure =
         frame.maxBatchBytes == DraftBatches.UNLIMITED ? Cause.OLD_PEERS : Cause.FAILED_LOAD;
     report(frame, frame.hasFailedToLoad ? failure : Cause.LOAD);
@@ -255,6 +262,11 @@ final class FrameAppender {
       return;
     }
     releaseKept(frame);
+    if (failure instanceof TierException remote) {
+      awaitTier(frame, remote);
+      return;
+    }
+    frame.waitsForTier = false;
     if (frame.maxBatchBytes != DraftBatches.UNLIMITED && frame.maxBatchBytes > 0) {
       frame.maxBatchBytes /= SHRINK_FACTOR;
       attempt(frame);
@@ -267,6 +279,24 @@ final class FrameAppender {
             + " repeated every second shard={} reason={}",
         shard,
         failure.getMessage());
+    thread.after(FAILED_LOAD_RETRY_NS, () -> attempt(frame));
+  }
+
+  /// That is no stall of the node, which would take it out of service for all other keys.
+  private void awaitTier(Pending frame, TierException failure) {
+    if (frame.content.mayFail()) {
+      forget(frame);
+      frame.content.failed(new UncheckedIOException(failure.getMessage(), failure));
+      return;
+    }
+    if (!frame.waitsForTier) {
+      LOG.error(
+          "a committed change needs a remote value; its keys stay reserved until that can be read. See kv tier status shard={} reason={}",
+          shard,
+          failure.getMessage());
+    }
+    frame.waitsForTier = true;
+    reportLoad(frame);
     thread.after(FAILED_LOAD_RETRY_NS, () -> attempt(frame));
   }
 

@@ -32,4 +32,9 @@ public interface FrameWork {
   default boolean continuesDraft() {
     return false;
   }
+
+  /// Whether it fails on an unreadable remote value, because its sender repeats it.
+  default boolean mayFail() {
+    return false;
+  }
 }
