@@ -50,7 +50,8 @@ final class ClusterTierIT {
             .command(_ -> store.confined(NodeProcess.command(256)))
             .options(
                 "--tier-to=" + location,
-                "--tier-delete-delay-ms=10000",
+                "--tier-local-size=15%", // leaves room for a split beside the reserve
+                "--tier-delete-delay-ms=20000",
                 "--maxmemory=32mb",
                 "--enable-debug-command=yes");
     for (int node = 1; node <= 4; node++) {
