@@ -15,9 +15,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Commands that wait for keys of several shards.
 final class BlockingCommandTest {
@@ -180,29 +183,33 @@ final class BlockingCommandTest {
   }
 
   /// Timeouts, disconnects, withdrawals and failovers fall between any two messages.
-  @Test
-  void noElementIsLostOrDeliveredTwiceAndNoClientSleepsBesideData() {
-    for (long seed : SEEDS) {
-      SplittableRandom random = new SplittableRandom(seed);
-      List<Started> clients = new ArrayList<>();
-      List<String> pushed = new ArrayList<>();
-      for (int i = 0; i < 400; i++) {
-        act(random, clients, pushed);
-      }
-      cluster.pass(2_500);
+  static LongStream seeds() {
+    return SEEDS.stream();
+  }
 
-      List<String> left = new ArrayList<>();
-      KEYS.forEach(key -> left.addAll(elements(cluster.local("LRANGE " + key + " 0 -1"))));
-      List<Started> waiting = clients.stream().filter(client -> client.answer == null).toList();
-      assertThat(left.isEmpty() || waiting.isEmpty()).as("seed %d", seed).isTrue();
-      clients.stream()
-          .filter(client -> client.answer instanceof Answer.Replied)
-          .forEach(client -> left.addAll(elements(client.text())));
-      assertThat(left).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(pushed);
-
-      waiting.forEach(client -> client.command.cancel());
-      cluster.run(1, "DEL {a} {b} {c}");
+  /// Each seed has its own shards, whose WAL ends after one segment.
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void noElementIsLostOrDeliveredTwiceAndNoClientSleepsBesideData(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    List<Started> clients = new ArrayList<>();
+    List<String> pushed = new ArrayList<>();
+    for (int i = 0; i < 400; i++) {
+      act(random, clients, pushed);
     }
+    cluster.pass(2_500);
+
+    List<String> left = new ArrayList<>();
+    KEYS.forEach(key -> left.addAll(elements(cluster.local("LRANGE " + key + " 0 -1"))));
+    List<Started> waiting = clients.stream().filter(client -> client.answer == null).toList();
+    assertThat(left.isEmpty() || waiting.isEmpty()).as("seed %d", seed).isTrue();
+    clients.stream()
+        .filter(client -> client.answer instanceof Answer.Replied)
+        .forEach(client -> left.addAll(elements(client.text())));
+    assertThat(left).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(pushed);
+
+    waiting.forEach(client -> client.command.cancel());
+    cluster.settle();
   }
 
   private void act(SplittableRandom random, List<Started> clients, List<String> pushed) {

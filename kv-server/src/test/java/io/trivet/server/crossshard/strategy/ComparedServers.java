@@ -181,7 +181,7 @@ final class ComparedServers implements AutoCloseable {
       client.take();
       assertThat(exec.reply(protocol)).as(this::describe).isEqualTo(client.ask("EXEC"));
     });
-    assertThat(events(shardSubscribers)).as(this::describe).isEqualTo(events(singleSubscribers));
+    compareEvents();
   }
 
   void watch(String key) {
@@ -225,7 +225,7 @@ final class ComparedServers implements AutoCloseable {
           .as(this::describe)
           .isEqualTo(expected.replace("\r\n", " "));
     }
-    assertThat(events(shardSubscribers)).as(this::describe).isEqualTo(events(singleSubscribers));
+    compareEvents();
   }
 
   private static boolean differOnlyInOrder(
@@ -253,23 +253,44 @@ final class ComparedServers implements AutoCloseable {
     return texts;
   }
 
-  /// The events of each key, in their order. A key may be found expired at different times.
+  /// A key may be found expired at different times, and so may the last field of a hash.
+  private void compareEvents() {
+    List<String> found = events(shardSubscribers);
+    List<String> expected = events(singleSubscribers);
+    List<String> untimely =
+        Stream.concat(found.stream(), expected.stream())
+            .filter(event -> event.endsWith("expired"))
+            .flatMap(event -> Stream.of(event, event.replace(" hexpired", " del")))
+            .toList();
+    assertThat(found.stream().filter(event -> !untimely.contains(event)).toList())
+        .as(this::describe)
+        .isEqualTo(expected.stream().filter(event -> !untimely.contains(event)).toList());
+  }
+
+  /// The events of each key, in their order.
   private static List<String> events(List<NodeClient> subscribers) {
     return subscribers.stream()
         .flatMap(subscriber -> EVENT.matcher(subscriber.take()).results())
-        .filter(event -> !event.group(2).endsWith("expired"))
         .sorted(Comparator.comparing((MatchResult event) -> event.group(1)))
         .map(event -> event.group(1) + " " + event.group(2))
         .toList();
   }
 
   void compareData() {
-    List<String> expected = single.contents();
-    List<String> found = cluster.contents().stream().map(key -> expanded(key, expected)).toList();
+    List<String> expected = withoutExpiredHashes(single.contents());
+    List<String> found =
+        withoutExpiredHashes(cluster.contents()).stream()
+            .map(key -> expanded(key, expected))
+            .toList();
     assertThat(found.stream().filter(key -> !expected.contains(key)).toList())
         .as(this::describe)
         .isEqualTo(expected.stream().filter(key -> !found.contains(key)).toList());
     assertThat(found).hasSameSizeAs(expected);
+  }
+
+  /// A hash whose fields have all expired is listed without a value until a command meets it.
+  private static List<String> withoutExpiredHashes(List<String> keys) {
+    return keys.stream().filter(key -> !key.endsWith(" encoding=null null")).toList();
   }
 
   /// The expected line of a key that differs only by a more compact encoding; else the key's own. A

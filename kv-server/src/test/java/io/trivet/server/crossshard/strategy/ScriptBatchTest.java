@@ -402,11 +402,12 @@ final class ScriptBatchTest {
       try (NodeFixture single = new NodeFixture(AllCommands.declared(), null, cluster.clock)) {
         cluster.run(1, "FLUSHALL");
         List<String> texts = Stream.generate(() -> randomScript(random)).limit(3).toList();
+        SerialOrder order = new SerialOrder(single);
         for (int burst = 0; burst < 12; burst++) {
-          compareBurst(single.connect(), texts, random, seed);
-          assertThat(cluster.contents())
-              .as("seed %d", seed)
-              .containsExactlyInAnyOrderElementsOf(single.contents());
+          List<SerialOrder.Answered> scripts = runBurst(texts, random);
+          assertThat(order.extend(scripts, cluster.contents()))
+              .as("a serial order of %s in seed %d", scripts, seed)
+              .isTrue();
           cluster.pass(GroupCommit.SUSPENSION_MS);
         }
       }
@@ -414,9 +415,24 @@ final class ScriptBatchTest {
     assertThat(prepares()).isLessThan(cluster.shard(1).monitor.ended(COMPLETED) / 2);
   }
 
-  /// One server runs the scripts in the order of their replies.
-  private void compareBurst(
-      NodeClient single, List<String> texts, SplittableRandom random, long seed) {
+  @Test
+  void serialOrderAllowsALateReaderButNoLostUpdate() {
+    try (NodeFixture single = new NodeFixture(AllCommands.declared(), null, cluster.clock)) {
+      Request write = Request.of("EVAL", "return redis.call('incr', KEYS[2])", "2", "a", "k");
+      Request read = Request.of("EVAL", "return redis.call('exists', KEYS[2])", "2", "b", "k");
+      SerialOrder.Answered first = new SerialOrder.Answered(write, ":1\r\n");
+      SerialOrder.Answered late = new SerialOrder.Answered(read, ":0\r\n");
+      single.connect().send(write);
+      List<String> data = single.contents();
+
+      assertThat(new SerialOrder(single).extend(List.of(first, late), data)).isTrue();
+      assertThat(new SerialOrder(single).extend(List.of(first, first), data)).isFalse();
+      assertThat(new SerialOrder(single).extend(List.of(first), List.of())).isFalse();
+    }
+  }
+
+  /// Returns the scripts in the order of their replies.
+  private List<SerialOrder.Answered> runBurst(List<String> texts, SplittableRandom random) {
     Map<Started, Request> requests = new HashMap<>();
     occupy();
     for (int i = 0; i < 12; i++) {
@@ -427,13 +443,12 @@ final class ScriptBatchTest {
     }
     List<Started> scripts = new ArrayList<>(await(List.copyOf(requests.keySet())));
     scripts.sort(Comparator.comparingInt(each -> each.answerNumber));
-    for (Started script : scripts) {
-      single.send(requests.get(script));
-      assertThat(script.reply(2)).as("seed %d of %s", seed, texts).isEqualTo(single.take());
-    }
+    return scripts.stream()
+        .map(each -> new SerialOrder.Answered(requests.get(each), each.reply(2)))
+        .toList();
   }
 
-  /// Its first write keeps the order of the replies a serial one.
+  /// It always writes its first key.
   static String randomScript(SplittableRandom random) {
     StringBuilder text = new StringBuilder("local n = 0 redis.call('incr', KEYS[1]) ");
     for (int left = random.nextInt(3, 8); left > 0; left--) {
