@@ -137,6 +137,7 @@ final class DrainTest {
     Scene(Simulation simulation, int minInSync) {
       this.simulation = simulation;
       this.group = simulation.group();
+      group.quorum.keepPromises(MS); // a lost proposal would make the failover an unplanned one
       simulation.pass(2_000 * MS); // what the faults began is over
       SimServer one = Objects.requireNonNull(group.copy(0).server(), "one");
       SimServer other = Objects.requireNonNull(group.copy(1).server(), "other");

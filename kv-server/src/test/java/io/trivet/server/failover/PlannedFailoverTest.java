@@ -33,12 +33,16 @@ final class PlannedFailoverTest {
     if (!group.isHopeful()) {
       return;
     }
+    group.quorum.keepPromises(MS);
+    simulation.pass(2_000 * MS); // the primary learns that its standby is in sync
     SimServer one = Objects.requireNonNull(group.copy(0).server(), "one");
     SimServer other = Objects.requireNonNull(group.copy(1).server(), "other");
     SimServer primary = one.isServing() ? one : other;
     read(primary);
-    var _ = primary.access().failovers().begin(new FailoverControl.Request(null, 2_000, false));
-    simulation.await(3_000 * MS, () -> !primary.isServing(), () -> primary + " stays primary");
+    FailoverControl.Answer answer =
+        primary.access().failovers().begin(new FailoverControl.Request(null, 2_000, false));
+    simulation.await(
+        3_000 * MS, () -> !primary.isServing(), () -> primary + " stays primary after " + answer);
   }
 
   private static void read(SimServer primary) {

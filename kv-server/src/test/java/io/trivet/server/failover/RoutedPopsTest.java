@@ -23,25 +23,31 @@ final class RoutedPopsTest {
   private static final int WORKERS = 4;
   private static final List<String> JOBS = IntStream.range(0, 80).mapToObj(i -> "job" + i).toList();
 
+  /// A worker's one pop during the outage may have a local home, which stores and deletes a
+  /// decision.
   @Test
   void popsNeedNoPrepareAndTakeEachJobOnceThroughAFailoverOfTheirHome() {
-    run(ledgers ->
-        ledgers.failAtFrame(
-            4 + ledgers.world.random.nextInt(8),
-            copy -> ledgers.machines.stopFor(copy.machine, 1_500 * MS, copy.machine::killed)));
+    run(
+        2 * WORKERS,
+        ledgers ->
+            ledgers.failAtFrame(
+                4 + ledgers.world.random.nextInt(8),
+                copy -> ledgers.machines.stopFor(copy.machine, 1_500 * MS, copy.machine::killed)));
   }
 
   @Test
   void popsTakeEachJobOnceThroughConnectionResets() {
-    run(ledgers -> {
-      for (int reset = 0; reset < 20; reset++) {
-        ledgers.simulation.pass(ledgers.world.between(0, 50 * MS));
-        ledgers.machines.network.resetForwarding();
-      }
-    });
+    run(
+        0,
+        ledgers -> {
+          for (int reset = 0; reset < 20; reset++) {
+            ledgers.simulation.pass(ledgers.world.between(0, 50 * MS));
+            ledgers.machines.network.resetForwarding();
+          }
+        });
   }
 
-  private static void run(Consumer<SimLedgers> fault) {
+  private static void run(int maxNearFrames, Consumer<SimLedgers> fault) {
     TestSeeds.required(1)
         .forEach(seed -> {
           SimLedgers ledgers = new SimLedgers(seed, SimPlant.NONE);
@@ -49,13 +55,14 @@ final class RoutedPopsTest {
               RoutedPopsTest.class,
               seed,
               () -> {
-                ledgers.simulation.runWith(() -> drainQueue(ledgers, fault));
+                ledgers.simulation.runWith(() -> drainQueue(ledgers, maxNearFrames, fault));
                 return ledgers;
               });
         });
   }
 
-  private static void drainQueue(SimLedgers ledgers, Consumer<SimLedgers> fault) {
+  private static void drainQueue(
+      SimLedgers ledgers, int maxNearFrames, Consumer<SimLedgers> fault) {
     SimMachines machines = ledgers.machines;
     machines.areClientsHeld = true;
     ledgers.settle(new CommitPolicy(WritePolicy.IN_SYNC, AckLevel.WRITTEN, 1));
@@ -84,7 +91,9 @@ final class RoutedPopsTest {
     ledgers.await("the other pops", () -> areIdle.getAsBoolean() && !ledgers.isFaultPending());
 
     assertThat(taken).containsExactlyInAnyOrderElementsOf(JOBS);
-    assertThat(decisions).as("frames on the shard of the empty list").isEmpty();
+    assertThat(decisions)
+        .as("frames on the shard of the empty list")
+        .hasSizeLessThanOrEqualTo(maxNearFrames);
   }
 
   private static void work(SimCommandClient worker, String pop, int count, List<Object> taken) {
