@@ -143,9 +143,11 @@ services:
   # TRIVET_TIER_TO=s3://trivet/tier, AWS_ENDPOINT_URL=http://store:8333, and any AWS_ACCESS_KEY_ID
   # and AWS_SECRET_ACCESS_KEY.
   store:
-    image: chrislusf/seaweedfs:4.18
+    image: ${TRIVET_STORE_IMAGE:-chrislusf/seaweedfs:4.18}
     profiles: [tier]
-    command: server -s3 -master.telemetry=false -ip=127.0.0.1 -ip.bind=127.0.0.1 -s3.ip.bind=0.0.0.0
+    command: >-
+      server -s3 -dir=/data -volume.max=0 -master.volumeSizeLimitMB=256 -master.volumePreallocate=false
+      -master.telemetry=false -ip=127.0.0.1 -ip.bind=127.0.0.1 -s3.ip.bind=0.0.0.0
     environment: [AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY]
     restart: unless-stopped
     security_opt: ["no-new-privileges:true"]

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.it.group.Patience;
+import io.trivet.it.nemesis.Command;
 import io.trivet.it.wire.Wire;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MalformedMapException;
@@ -14,8 +15,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -54,12 +57,10 @@ final class ComposeIT {
           assertThat(load.lost()).isEmpty();
         }
         project.run("down", "--volumes");
-        project.run("run", "--rm", "-T", "--entrypoint=mkdir", "kv", "/backups/tier");
-        project.export("TRIVET_TIER_TO", "/backups/tier");
+        enableTiering(project);
         useWithPassword(project);
-        assertThat(project.run("run", "--rm", "-T", "kv", "tier", "status", "n1:7000"))
-            .contains("/backups/tier");
         runChangeFeed(project);
+        readRemoteValueAfterRestart(project);
         project.run("down");
         useAsTheRedisImage(project);
         useWithTestcontainers(project);
@@ -158,10 +159,78 @@ final class ComposeIT {
     }
   }
 
+  /// The settings that the compose file names. The store's image is made of conda-forge's build.
+  private static void enableTiering(ComposeProject project) {
+    String image = ComposeProject.STORE_IMAGE;
+    project.docker("create", "--name=" + image, ComposeProject.IMAGE);
+    try {
+      project.docker(
+          "cp",
+          Command.run("clients/weed", "--path").lines().toList().getLast(),
+          image + ":/usr/bin/weed");
+      project.docker("commit", "--change=ENTRYPOINT [\"weed\"]", "--change=USER 0", image, image);
+    } finally {
+      project.docker("rm", "--volumes", image);
+    }
+    project.export("TRIVET_STORE_IMAGE", image);
+    project.export("COMPOSE_PROFILES", "n4,tier");
+    project.export("TRIVET_TIER_TO", "s3://trivet/tier");
+    project.export("AWS_ENDPOINT_URL", "http://store:8333");
+    project.export("AWS_ACCESS_KEY_ID", "test");
+    project.export("AWS_SECRET_ACCESS_KEY", "test");
+  }
+
+  private static void readRemoteValueAfterRestart(ComposeProject project) {
+    byte[] key = {'c', 'o', 'l', 'd'};
+    byte[] value = new byte[100_000];
+    new Random(1).nextBytes(value);
+    awaitHealthy(project, "store");
+    project.run("stop", "mirror");
+    onAllNodes(node -> node.configSet("tier-local-size", "1") + node.set(key, value));
+    onAllNodes(Jedis::save);
+    Patience.until(
+        () -> onAllNodes(node -> node.info("persistence")),
+        () ->
+            onAllNodes(node -> node.info("persistence"))
+                    .lines()
+                    .filter(line -> line.matches("trivet_tier_remote_bytes:\\d{6,}"))
+                    .count()
+                >= 2);
+
+    project.run("down");
+    project.export("COMPOSE_PROFILES", "n4,tier");
+    up(project);
+    awaitHealthy(project, "n4");
+    awaitHealthy(project, "store");
+
+    assertThat(project.run("run", "--rm", "-T", "kv", "tier", "verify", "n1:7000"))
+        .containsPattern("[1-9]\\d* packs checked, 0 repaired, 0 bad");
+    Patience.until(
+        () -> "the store",
+        () ->
+            !onAllNodes(node -> node.info("persistence"))
+                .matches("(?s).*trivet_tier_problem:\\S.*"));
+    try (Jedis jedis = new Jedis("127.0.0.1", 7000)) {
+      jedis.auth(PASSWORD);
+      assertThat(jedis.get(key)).isEqualTo(value);
+    }
+  }
+
+  private static String onAllNodes(Function<Jedis, String> request) {
+    StringBuilder replies = new StringBuilder();
+    for (int port : List.of(7000, 7100, 7200, 7300)) {
+      try (Jedis jedis = new Jedis("127.0.0.1", port, 30_000)) {
+        jedis.auth(PASSWORD);
+        replies.append(request.apply(jedis));
+      }
+    }
+    return replies.toString();
+  }
+
   /// The runner's service, as docs/operate/mirrors.md sets it up.
   private static void runChangeFeed(ComposeProject project) {
     String link = "feed --from n1:7000 --to n2:7100";
-    project.export("COMPOSE_PROFILES", "n4,mirror");
+    project.export("COMPOSE_PROFILES", "n4,tier,mirror");
     project.export("TRIVET_MIRROR", link);
     project.run(("run --rm -T mirror mirror create " + link + " --stream changes").split(" "));
     project.run("up", "--detach", "mirror");

@@ -17,6 +17,9 @@ final class ComposeProject implements AutoCloseable {
   /// The image that the project builds.
   static final String IMAGE = NAME + "-node";
 
+  /// The image of the service `store`, if a test makes one.
+  static final String STORE_IMAGE = NAME + "-store";
+
   private static final String ROOT = Path.of("..").toAbsolutePath().normalize().toString();
 
   /// Docker Compose, in the version that `conda-packages.txt` names.
@@ -77,13 +80,15 @@ final class ComposeProject implements AutoCloseable {
     return docker("inspect", "--format", format, NAME + "-" + service + "-1");
   }
 
-  /// Removes the containers, their data and the image.
+  /// Removes the containers, their data and the images.
   @Override
   public void close() {
     try {
       run("down", "--volumes");
-      if (!docker("images", "--quiet", IMAGE).isEmpty()) {
-        docker("rmi", IMAGE);
+      for (String image : List.of(STORE_IMAGE, IMAGE)) {
+        if (!docker("images", "--quiet", image).isEmpty()) {
+          docker("rmi", image);
+        }
       }
     } finally {
       if (daemon != null) {
