@@ -239,8 +239,10 @@ public record ClusterSurvey(
     notes.addAll(problems());
     shards.forEach(shard -> notes.add(shard.failoverWarning()));
     for (int i = 0; i < nodes.size(); i++) {
-      if (!nodes.get(i).problem().isEmpty()) {
-        notes.add("%s: %s".formatted(map.nodes().get(i).id(), nodes.get(i).problem()));
+      for (String problem : List.of(nodes.get(i).problem(), nodes.get(i).tierWarning())) {
+        if (!problem.isEmpty()) {
+          notes.add("%s: %s".formatted(map.nodes().get(i).id(), problem));
+        }
       }
     }
     notes.add(TlsPorts.difference(map.nodes(), nodes));

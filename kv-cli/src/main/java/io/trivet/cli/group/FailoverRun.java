@@ -66,6 +66,10 @@ public final class FailoverRun {
     }
     HandOver done = HandOver.make(before, to == null ? null : wanted(before), timeout.seconds());
     note(done.line());
+    String warning = done.successor().info().tierWarning();
+    if (!warning.isEmpty()) {
+      Printing.warn(spec, done.successor().member().id() + ": " + warning);
+    }
     results.add(result(done.successor(), true));
     return true;
   }

@@ -5,6 +5,7 @@ import io.trivet.cli.resp.RespClient;
 import io.trivet.raft.peer.RoundTrip;
 import java.io.IOException;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// What is said in INFO on a port of a node.
 ///
@@ -41,6 +42,19 @@ public record NodeInfo(Map<String, String> fields, String problem) {
   /// A field; empty if it is not there.
   public String field(String name) {
     return fields.getOrDefault(name, "");
+  }
+
+  /// What keeps the node from using its object store; empty if nothing does.
+  public String tierWarning() {
+    if (!field("trivet_tier_problem").isEmpty()) {
+      return "tiering has a problem, for which moves, splits and resyncs may wait: "
+          + field("trivet_tier_problem");
+    }
+    return Stream.of("trivet_tier_deferred_keys", "trivet_tier_missing_packs")
+            .map(this::field)
+            .allMatch(count -> count.isEmpty() || count.equals("0"))
+        ? ""
+        : "some remote values are unreadable. See kv tier status";
   }
 
   /// Asks; waits for a few seconds at most, unless the login has its own timeout.
