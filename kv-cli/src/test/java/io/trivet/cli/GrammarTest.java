@@ -64,6 +64,7 @@ final class GrammarTest {
           Map.entry("import", "DIR/in.aof --work-dir DIR [--to ADDRESS]"),
           Map.entry("mirror status", "[ADDRESS]"),
           Map.entry("restore", "DIR [--into ADDRESS]"),
+          Map.entry("tier discard", "[ADDRESS]"),
           Map.entry("tier forget", "[ADDRESS] --holder 1"),
           Map.entry("tier status", "[ADDRESS]"),
           Map.entry("tier verify", "[ADDRESS]"),

@@ -80,7 +80,7 @@ final class LeftOut {
     because("is a command of ours; LiveDoctorTest has it", "metrics");
     because(
         "is a command of ours; NodeTierTest has it",
-        "backup|pack tier|check tier|help tier|holders tier|lists tier|packs");
+        "backup|pack tier|check tier|discard tier|help tier|holders tier|lists tier|lost tier|packs");
     because(
         "is a command of ours; NodeMirrorTest has it",
         "mirror|ack mirror|apply mirror|export mirror|help mirror|keys"

@@ -221,11 +221,46 @@ final class ClusterTierIT {
     cluster.start(1);
     cluster.awaitWhole();
 
-    Thread.sleep(70_000); // a return is due after a minute in sync
-    assertThat(cluster.log(2)).doesNotContain("returning the primary");
+    Patience.until(() -> cluster.log(1), () -> cluster.log(1).contains("stays standby until"));
+    assertThat(cluster.kv("status @1").output()).contains("n1: tiering has a problem");
 
     store.proxy.set(StoreProxy.Mode.NORMAL);
     Patience.until(() -> cluster.log(2), () -> cluster.log(2).contains("returning the primary"));
+  }
+
+  @Test
+  void discardedKeysOfALostPackAreGoneOnBothCopies() throws Exception {
+    cluster.options("--tier-local-size=1").create("--shards=1");
+    new ColdData(8).write(cluster.port(1));
+    for (int node = 1; node <= 2; node++) {
+      new TierInfo(cluster.port(node))
+          .await("remote_bytes", bytes -> bytes > 8L * ColdData.GROUP_BYTES);
+    }
+    assertThat(cluster.process(2).terminate()).isZero(); // the standby forgets the values
+    for (String pack : store.store().list("packs")) {
+      store.store().delete("packs/" + pack);
+    }
+    cluster.start(2);
+    cluster.awaitWhole();
+    TestSite site = new TestSite(cluster.port(3));
+    site.run("APPEND {0}0 x", "HSET hash0 f0 new");
+    TierInfo second = new TierInfo(cluster.port(2));
+    second.await("deferred_keys", keys -> keys == 2);
+    assertThat(Tool.tier("discard", site.address(), "--accept-loss").failure())
+        .contains("lost on a standby", "0 keys deleted, 2 remain");
+    assertThat(site.ask("HGET hash0 f0")).isEqualTo("new");
+
+    assertThat(cluster.kv("failover @1 --shard 1").output())
+        .contains("n2: some remote values are unreadable");
+    assertThat(Tool.tier("discard", site.address(), "--accept-loss").success())
+        .contains("2 keys deleted, 0 remain");
+
+    assertThat(second.get("deferred_keys")).isZero();
+    String size = site.ask("DBSIZE");
+    cluster.awaitWhole();
+    cluster.kill(2);
+    assertThat(cluster.served(3, "EXISTS", "{0}0", "hash0").text()).isEqualTo("0");
+    assertThat(site.ask("DBSIZE")).isEqualTo(size);
   }
 
   /// The names are so long that the standby cannot defer them all.

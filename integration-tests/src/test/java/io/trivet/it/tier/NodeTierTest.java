@@ -143,6 +143,9 @@ final class NodeTierTest {
 
       assertThat(subscriber.read().children().getLast().text()).isEqualTo("1");
     }
+    assertThat(site.ask("INFO commandstats"))
+        .as("the attempts")
+        .containsPattern("cmdstat_incr:calls=[2-9],");
     DATA.verify(node.port());
   }
 
@@ -215,6 +218,94 @@ final class NodeTierTest {
 
     info.await("deferred_keys", keys -> keys == 1);
     assertThat(site.ask("GET {0}7")).isEqualTo(ColdData.value(7) + "x");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PING", "SAVE"})
+  @Tag("servers")
+  void lostKeysOfEveryTypeCanBeDiscarded(String beforeCrash) throws Exception {
+    writeBigHash();
+    moveAllOut();
+    site.run(
+        "APPEND {0}0 x",
+        "EXPIRE {0}1 9999",
+        "RPUSH packed0 a",
+        "LPOP list0",
+        "HSET big f1 new",
+        "XTRIM stream0 MAXLEN 1",
+        "SET fresh 1");
+    long size = Long.parseLong(site.ask("DBSIZE"));
+    restartWithoutPacks();
+    long lost = info.get("deferred_keys");
+    assertThat(lost).isGreaterThanOrEqualTo(5);
+    assertThat(Tool.tier("discard", site.address()).failure())
+        .contains("key big: lost on the primary", "0 keys deleted");
+    assertThat(site.ask("DEL big")).startsWith("TIERCORRUPT");
+
+    assertThat(Tool.tier("discard", site.address(), "--accept-loss").success())
+        .contains(lost + " keys deleted, 0 remain");
+
+    site.run("SCAN 0", "HSET big only 1", beforeCrash);
+    node.kill();
+    node.restart(options(store));
+    info.await("deferred_keys", keys -> keys == 0);
+    assertThat(site.ask("EXISTS {0}0 {0}1 packed0 list0")).isEqualTo("0");
+    assertThat(site.ask("HLEN big")).isEqualTo("1");
+    assertThat(site.ask("DBSIZE")).isEqualTo("" + (size - lost + 1));
+  }
+
+  @Test
+  @Tag("servers")
+  void keyIsNotDiscardedDuringAnOutageOrAfterARepair() throws Exception {
+    site.run("APPEND {0}0 x");
+    restartWithoutPacks();
+    Patience.until(() -> "a lost key", () -> site.ask("GET {0}0").startsWith("TIERCORRUPT"));
+
+    Files.move(store, folder.resolve("away"));
+    site.ask("TIER DISCARD");
+    assertThat(info.get("deferred_keys")).isOne();
+    Files.move(folder.resolve("away"), store);
+    Patience.until(() -> "a lost key", () -> site.ask("GET {0}0").startsWith("TIERCORRUPT"));
+    Files.move(folder.resolve("lost-packs"), store.resolve("packs"));
+    site.run("TIER DISCARD");
+
+    assertThat(site.ask("GET {0}0")).isEqualTo(ColdData.value(0) + "x");
+  }
+
+  @Test
+  @Tag("servers")
+  void keyThatATransactionChangesAndThenOverwritesNeedsNoPack() throws Exception {
+    site.run("APPEND {0}0 x", "MULTI", "APPEND {0}0 y", "SET {0}0 new", "APPEND {0}0 er", "EXEC");
+    site.run("MULTI", "HSET hash0 f0 x", "DEL hash0", "HSET hash0 only 1", "EXEC");
+    restartWithoutPacks();
+
+    site.run("TIER DISCARD");
+
+    assertThat(site.ask("GET {0}0")).isEqualTo("newer");
+    assertThat(site.ask("HLEN hash0")).isEqualTo("1");
+  }
+
+  @Test
+  @Tag("servers")
+  void sourceOfARenamedCollectionIsNotDiscarded() throws Exception {
+    writeBigHash();
+    moveAllOut();
+    site.run("HSET big f1 new", "RENAME big renamed", "SET big other");
+    restartWithoutPacks();
+
+    assertThat(Tool.tier("discard", site.address(), "--accept-loss").failure())
+        .contains("key big: renamed", "0 keys deleted");
+
+    Files.move(folder.resolve("lost-packs"), store.resolve("packs"));
+    info.await("deferred_keys", keys -> keys == 0);
+    assertThat(site.ask("HGET renamed f1")).isEqualTo("new");
+    assertThat(site.ask("GET big")).isEqualTo("other");
+  }
+
+  private void restartWithoutPacks() throws Exception {
+    node.kill();
+    Files.move(store.resolve("packs"), folder.resolve("lost-packs"));
+    node.restart(options(store));
   }
 
   @Test

@@ -62,7 +62,7 @@ final class TierFiguresIT {
       }
       System.out.printf(
           "| Bucket size against live data | %.2f |%n", store.packBytes() / (double) BYTES);
-      assertThat(store.packBytes()).isLessThan(BYTES * 3 / 2);
+      assertThat(store.packBytes()).isLessThan(BYTES * 13 / 10);
 
       read(port, KEYS);
       read(port, KEYS); // warms the JVM up

@@ -7,5 +7,5 @@ import picocli.CommandLine.Command;
     name = "tier",
     mixinStandardHelpOptions = true,
     description = "Inspects and repairs cold values in object storage.",
-    subcommands = {TierStatus.class, TierVerify.class, TierForget.class})
+    subcommands = {TierStatus.class, TierVerify.class, TierDiscard.class, TierForget.class})
 public final class TierCommands {}

@@ -54,7 +54,11 @@ final class TierNodes {
     }
 
     List<String> ask(String... request) throws IOException {
-      return Words.strings(call(port, request)).stream().map(Bytes::toString).toList();
+      return ask(TIMEOUT_MS, request);
+    }
+
+    List<String> ask(int timeoutMs, String... request) throws IOException {
+      return Words.strings(call(port, timeoutMs, request)).stream().map(Bytes::toString).toList();
     }
 
     /// With the credentials of this process.
@@ -112,7 +116,12 @@ final class TierNodes {
   }
 
   static RespValue call(ClientPort port, String... request) throws IOException {
-    RespValue reply = port.call(TIMEOUT_MS, request);
+    return call(port, TIMEOUT_MS, request);
+  }
+
+  private static RespValue call(ClientPort port, int timeoutMs, String... request)
+      throws IOException {
+    RespValue reply = port.call(timeoutMs, request);
     if (reply instanceof RespValue.Failure(String error)) {
       throw new IOException(port.address() + " answers: " + error);
     }

@@ -99,6 +99,9 @@ final class TierVerify implements Callable<Integer> {
       out.println(
           "A backup has only the packs of its primaries. If another copy uses no bad pack, fail over to it.");
     }
+    if (found.tiered().stream().anyMatch(node -> node.number("deferred_keys") > 0)) {
+      out.println("kv tier discard lists the keys whose changes wait for these packs.");
+    }
   }
 
   private static Set<PackId> usedPacks(List<TierNodes.Node> nodes) throws IOException {

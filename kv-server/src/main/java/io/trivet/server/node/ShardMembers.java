@@ -122,9 +122,9 @@ final class ShardMembers implements MemberRunner {
   }
 
   @Override
-  public boolean canReadAllValues() {
+  public boolean canReadAllValues(int shard) {
     Tier tier = node.runtime().tier();
-    return tier == null || tier.canReadAllValues();
+    return tier == null || tier.canReadAllValues(shard);
   }
 
   @Override

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -49,7 +50,7 @@ public final class BulkLoad {
   private final Clock clock;
 
   /// Notes a key whose remote value cannot be read; returns false if the load has to fail.
-  private Predicate<ColdKey> skip;
+  private BiPredicate<ColdKey, TierException> skip;
 
   private Predicate<ColdKey> isSkipped;
   private long loadedKeys;
@@ -74,7 +75,7 @@ public final class BulkLoad {
     this.residence = new Residence(keyspace);
     this.room = room;
     this.deferred = keyspace.deferred();
-    this.skip = deferred::add;
+    this.skip = (key, _) -> deferred.add(key);
     this.isSkipped = deferred::contains;
     this.entries = new StoredEntries(store, residence, room);
     this.prefetched = new StoredEntries(store, residence, new PrefetchRoom(keyspace));
@@ -85,10 +86,15 @@ public final class BulkLoad {
   /// Lets [#whileCold] fail on a remote value that it cannot read, instead of deferring its key.
   ///
   /// @param unreadable gets those keys, on any thread
-  public BulkLoad withoutDeferral(Set<Name> unreadable) {
+  /// @param lost gets those of them with a missing or corrupt pack
+  public BulkLoad withoutDeferral(Set<Name> unreadable, Set<Name> lost) {
     skip =
-        key -> {
-          unreadable.add(new Name(key.space(), key.slot(), key.key()));
+        (key, failure) -> {
+          Name name = new Name(key.space(), key.slot(), key.key());
+          unreadable.add(name);
+          if (failure.isCorrupt()) {
+            lost.add(name);
+          }
           return true;
         };
     isSkipped = key -> unreadable.contains(new Name(key.space(), key.slot(), key.key()));
@@ -209,7 +215,8 @@ public final class BulkLoad {
         () -> {
           try {
             pause.goOn();
-            from.load(piece, nowMs, key -> from.equals(prefetched) || skip.test(key));
+            from.load(
+                piece, nowMs, (key, failure) -> from.equals(prefetched) || skip.test(key, failure));
           } catch (StoreException e) {
             if (!(e.getCause() instanceof MemoryFullException)) {
               throw new CompletionException(e);

@@ -3,6 +3,7 @@ package io.trivet.storage.cold;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdKeys;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.PendingTransfers.Name;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
@@ -145,7 +146,7 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
           if (remote != null && failure instanceof RemoteRowException) {
             offer(remote, keys, maxBytes, () -> {}, measured);
           } else {
-            measured.done(failure == null && hasDeferred(keys) ? deferredFailure() : failure);
+            measured.done(failure == null && hasDeferred(keys) ? deferredFailure(keys) : failure);
           }
         };
     offer(source, keys, maxBytes, dequeue, local);
@@ -169,8 +170,13 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
         && keys.stream().anyMatch(key -> !key.isGuess() && keyspace.deferred().contains(key));
   }
 
-  private static TierException deferredFailure() {
-    return TierException.unavailable("the key has changes that wait for its remote value");
+  private TierException deferredFailure(List<ColdKey> keys) {
+    return keys.stream()
+            .anyMatch(key ->
+                !key.isGuess()
+                    && keyspace.deferred().isLost(new Name(key.space(), key.slot(), key.key())))
+        ? TierException.lostKey()
+        : TierException.unavailable("the key has changes that wait for its remote value");
   }
 
   private boolean mayQueue(int queued, int count) {
@@ -193,7 +199,7 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
   /// Loads keys one after another on the caller's thread, which is never an event loop.
   public void loadNow(List<ColdKey> keys) throws StoreException {
     if (hasDeferred(keys)) {
-      throw deferredFailure();
+      throw deferredFailure(keys);
     }
     entries.load(keys, clock.wallMs());
     loadedKeys.add(keys.size());

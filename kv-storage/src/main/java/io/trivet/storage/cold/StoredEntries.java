@@ -28,7 +28,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Entries as the store has them.
@@ -63,11 +63,12 @@ final class StoredEntries {
 
   /// Brings keys into memory, or the knowledge that there are none.
   void load(List<ColdKey> keys, long nowMs) throws StoreException {
-    load(keys, nowMs, _ -> false);
+    load(keys, nowMs, (_, _) -> false);
   }
 
   /// @param maySkip is asked about each key whose remote value cannot be read
-  void load(List<ColdKey> keys, long nowMs, Predicate<ColdKey> maySkip) throws StoreException {
+  void load(List<ColdKey> keys, long nowMs, BiPredicate<ColdKey, TierException> maySkip)
+      throws StoreException {
     long unseenBytes = 0;
     for (ColdKey key : keys) {
       if (unseenBytes >= ReadRoom.Part.BYTES_AT_ONCE) {
@@ -77,7 +78,7 @@ final class StoredEntries {
       try {
         unseenBytes += key.blocks().isEmpty() ? loadEntry(key, nowMs) : loadBlocks(key);
       } catch (TierException e) {
-        if (!maySkip.test(key)) {
+        if (!maySkip.test(key, e)) {
           throw e;
         }
       }

@@ -44,6 +44,9 @@ public final class DeferredKeys {
 
     /// Whether another key depends on one of its states.
     boolean hasTransfer;
+
+    /// Whether the last replay found a pack of the key missing or corrupt.
+    volatile boolean isLost;
   }
 
   DeferredKeys(Keyspace keyspace) {
@@ -73,6 +76,22 @@ public final class DeferredKeys {
 
   public boolean contains(ColdKey key) {
     return !isEmpty() && keys.containsKey(new Name(key.space(), key.slot(), key.key()));
+  }
+
+  /// Whether the key waits for a value that the store no longer has.
+  public boolean isLost(Name name) {
+    Backlog backlog = keys.get(name);
+    return backlog != null && backlog.isLost;
+  }
+
+  /// The key's next frame needs a missing or corrupt pack.
+  public void markLost(Name name) {
+    Objects.requireNonNull(keys.get(name)).isLost = true;
+  }
+
+  /// The other keys are no longer known to be [lost][#isLost].
+  public void retainLost(Set<Name> lost) {
+    keys.forEach((name, backlog) -> backlog.isLost = backlog.isLost && lost.contains(name));
   }
 
   public boolean hasSlot(int slot) {
@@ -158,15 +177,16 @@ public final class DeferredKeys {
 
   /// Notes an effect that was left out.
   ///
-  /// @param replacesValue whether it makes the key's earlier frames unnecessary
+  /// @param replacesValue whether it makes the key's earlier effects unnecessary
   public void skipped(long sequence, EffectRecord effect, boolean replacesValue) {
     lastSequence = sequence;
     for (Name name : namesOf(effect)) {
       Backlog backlog = Objects.requireNonNull(keys.get(name));
       backlog.hasTransfer |= effect instanceof EffectRecord.Transfer;
-      boolean startsOver = replacesValue && !backlog.hasTransfer && backlog.last < sequence;
+      boolean startsOver = replacesValue && !backlog.hasTransfer;
       backlog.first = startsOver ? sequence : Math.min(backlog.first, sequence);
       backlog.last = sequence;
+      backlog.isLost = backlog.isLost && !startsOver;
     }
   }
 

@@ -450,8 +450,10 @@ public final class Storage implements AutoCloseable {
                   log(),
                   made.checkpointer,
                   made.checkpoints,
+                  made.turns,
                   committedSequence,
                   standby::isPrimary,
+                  mayWrite,
                   diskReserve::spareBytes,
                   listener::checkpointCorrupt));
       copyTier = copy;

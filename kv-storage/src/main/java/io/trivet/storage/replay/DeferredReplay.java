@@ -53,6 +53,9 @@ public final class DeferredReplay {
   /// The keys whose values were unreadable in this pass.
   private final Set<Name> blocked = ConcurrentHashMap.newKeySet();
 
+  /// Those of them with a missing or corrupt pack.
+  private final Set<Name> lost = ConcurrentHashMap.newKeySet();
+
   /// The keys that were found flushed or dropped, with the end of the WAL at that time.
   private final Map<Name, Long> goneAt = new HashMap<>();
 
@@ -63,7 +66,7 @@ public final class DeferredReplay {
     this.keyspace = keyspace;
     this.deferred = keyspace.deferred();
     this.log = log;
-    this.loads = new BulkLoad(keyspace, store, loaders, clock).withoutDeferral(blocked);
+    this.loads = new BulkLoad(keyspace, store, loaders, clock).withoutDeferral(blocked, lost);
     this.clock = clock;
   }
 
@@ -85,6 +88,8 @@ public final class DeferredReplay {
     } catch (PrunedException _) {
       // A checkpoint that began before the first deferral has ended. The next pass starts after it.
     } finally {
+      deferred.retainLost(lost);
+      lost.clear();
       blocked.clear();
       deferred.lock().unlock();
     }
@@ -188,15 +193,42 @@ public final class DeferredReplay {
   private boolean tryApply(
       EffectApplier applier, long sequence, EffectSequence effects, Set<Name> names)
       throws IOException {
-    Iterable<EffectRecord> lacking =
-        EffectApplier.only(
-            effects, effect -> !Collections.disjoint(names, deferred.namesOf(effect)));
+    Iterable<EffectRecord> lacking = lacking(effects, names);
     try {
       loads.whileCold(() -> applier.applyAll(sequence, 0, lacking), () -> {});
       names.forEach(name -> deferred.applied(name, sequence));
       return true;
     } catch (TierException | SlotDroppedException _) {
+      names.stream().filter(lost::contains).forEach(deferred::markLost);
       return false;
     }
+  }
+
+  /// The effects on some keys, without those before the frame replaces a key's value: they would
+  /// need the old one.
+  private Iterable<EffectRecord> lacking(EffectSequence effects, Set<Name> names) {
+    Map<Name, Integer> firstNeeded = new HashMap<>();
+    int count = 0;
+    for (EffectRecord effect : effects) {
+      int first = effect instanceof EffectRecord.Transfer ? 0 : count;
+      if (effect instanceof EffectRecord.Transfer || EffectApplier.replacesValue(effect)) {
+        deferred.namesOf(effect).stream()
+            .filter(names::contains)
+            .forEach(name -> firstNeeded.putIfAbsent(name, first));
+      }
+      count++;
+    }
+    return () -> {
+      int[] next = {0};
+      return EffectApplier.only(
+              effects,
+              effect -> {
+                int index = next[0]++;
+                return deferred.namesOf(effect).stream()
+                    .anyMatch(
+                        name -> names.contains(name) && index >= firstNeeded.getOrDefault(name, 0));
+              })
+          .iterator();
+    };
   }
 }

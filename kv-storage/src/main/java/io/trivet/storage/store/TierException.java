@@ -21,6 +21,12 @@ public final class TierException extends StoreException {
     return new TierException("pack " + pack + " is missing or corrupt. Run kv tier verify", true);
   }
 
+  /// For a deferred key.
+  public static TierException lostKey() {
+    return new TierException(
+        "the key has changes that need a missing or corrupt pack. Run kv tier verify", true);
+  }
+
   /// Whether the store has answered, but without the value.
   public boolean isCorrupt() {
     return isCorrupt;

@@ -1,12 +1,9 @@
 package io.trivet.storage.tier;
 
-import io.trivet.storage.cold.ReadPool;
-import io.trivet.storage.cold.ReaderThreads;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.pack.Pack;
 import io.trivet.storage.pack.PackId;
 import io.trivet.storage.pack.TieredRows;
-import io.trivet.storage.replay.DeferredReplay;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
@@ -35,21 +32,19 @@ public final class CopyTier {
   private static final long MAX_STEP_BYTES = 1L << 30;
   private static final int IDLE_PERIODS_PER_OVERFLOW = 3;
 
-  /// For how long a standby expects its primary to upload more.
+  /// For how long a standby expects its primary to upload more, at least.
   private static final long SHARING_WAIT_MS = 5_000;
 
   private final Tier tier;
   private final TieredCopy copy;
   private final TieredRows rows;
   private final TierLoop moving = new TierLoop();
-  private final TierLoop catchingUp = new TierLoop();
+  private final DeferredCatchUp catchingUp;
   private final References references;
   private final StubWriter stubs;
   private final Sweep sweep;
   private final PackSharing sharing;
   private final PackCensus census;
-  private final ReadPool loaders;
-  private final DeferredReplay replay;
   private final AtomicReference<Set<PackId>> missingPacks = new AtomicReference<>(Set.of());
 
   /// Whether the last audit has found the store to be this copy's, and not an empty mount point.
@@ -63,13 +58,16 @@ public final class CopyTier {
 
   private long overflowedShare;
   private long rotatedMs;
-  private long sharedMs;
+
+  /// Until when a standby leaves the rows that copies share to its primary.
+  private long sharingEndMs;
+
   private long siblingPollMs = POLL_MS;
   private long nextSiblingPollMs;
   private Rest sweepRest = Rest.NONE;
+  private Rest pageSweepRest = Rest.NONE;
   private Rest censusRest = Rest.NONE;
   private Rest recallRest = Rest.NONE;
-  private Rest replayRest = Rest.NONE;
 
   /// A scan that is worth repeating only after changes, and after a time.
   private record Rest(long endMs, long durationMs, long changes, long localBytes) {
@@ -91,12 +89,10 @@ public final class CopyTier {
         new Sweep(choice, references, stubs, transfers, pack -> missingPacks.get().contains(pack));
     this.sharing = new PackSharing(copy, choice, references, stubs, transfers);
     this.census = new PackCensus(copy, transfers);
-    this.loaders = new ReadPool("deferred-load", tier.clock());
-    this.replay =
-        new DeferredReplay(copy.keyspace(), copy.store(), copy.log(), loaders, tier.clock());
+    this.catchingUp = new DeferredCatchUp(tier, copy);
     this.rotatedMs = nowMs();
-    this.sharedMs = rotatedMs;
     this.nextSiblingPollMs = rotatedMs;
+    expectSharedPacks();
     requirePacksAtLocation();
   }
 
@@ -117,24 +113,8 @@ public final class CopyTier {
 
   public void start(ThreadFactory threads) {
     tier.add(this);
-    loaders.start(new ReaderThreads(2, 32), threads);
     moving.start("tier-move", threads, this::move);
-    catchingUp.start("tier-replay", threads, this::catchUp);
-  }
-
-  /// During an outage it still frees the keys that were overwritten or flushed.
-  private long catchUp() throws IOException {
-    if (copy.keyspace().deferred().isEmpty()
-        || !(tier.client().isAvailable() || hasRested(replayRest, 0))) {
-      return POLL_MS;
-    }
-    long startMs = nowMs();
-    replay.run(
-        copy.checkpointer()::redoSequence,
-        Math.min(copy.committedSequence().getAsLong(), copy.log().durableSequence()),
-        catchingUp::isRunning);
-    replayRest = restAfter(startMs, 0);
-    return copy.keyspace().deferred().isEmpty() ? POLL_MS : MIN_REST_MS + nowMs() - startMs;
+    catchingUp.start(threads);
   }
 
   private long move() throws IOException {
@@ -149,7 +129,11 @@ public final class CopyTier {
       rows.reads().rotate();
       rows.writes().rotate();
     }
+    long startMs = nowMs();
     if (stubs.compact()) {
+      if (startMs < sharingEndMs) { // the primary, too, compacts between its sweeps
+        sharingEndMs += nowMs() - startMs;
+      }
       return 0;
     }
     // After a failed compaction, the files overstate what is local. On a full disk, further stubs
@@ -165,8 +149,15 @@ public final class CopyTier {
     if (share > 0 && localBytes > share && isSizeKnown && mayUpload.get() && shrink(share)) {
       return 0;
     }
-    sharedMs = localBytes > share ? sharedMs : nowMs();
+    if (localBytes <= share) {
+      expectSharedPacks();
+    }
     return tidy(share) ? 0 : POLL_MS;
+  }
+
+  /// The wait is random, so that one of two standbys uploads first.
+  private void expectSharedPacks() {
+    sharingEndMs = nowMs() + tier.random().nextLong(SHARING_WAIT_MS, 2 * SHARING_WAIT_MS);
   }
 
   /// Less than the configured share while the disk is full.
@@ -211,18 +202,22 @@ public final class CopyTier {
     boolean hasGrown =
         localBytes - sweepRest.localBytes
             > Pack.USUAL_BYTES + sweepRest.localBytes / RESTS_PER_SCAN;
-    boolean uploadsAll =
-        copy.isPrimary().getAsBoolean()
-            || nowMs() - sharedMs > SHARING_WAIT_MS
-            || copy.spareBytes().getAsLong() < share / HEADROOM_PARTS;
+    boolean mustUpload =
+        copy.isPrimary().getAsBoolean() || copy.spareBytes().getAsLong() < share / HEADROOM_PARTS;
+    boolean uploadsAll = mustUpload || nowMs() > sharingEndMs;
     if (!hasGrown && !isOver(sweepRest, 0)) {
       return false;
     }
     if (sharing.adopt(MAX_STEP_BYTES)) {
-      sharedMs = nowMs();
+      expectSharedPacks();
       sweepRest = Rest.NONE;
       return true;
     }
+    if (!uploadsAll && !hasRested(pageSweepRest, 0)) {
+      moving.pause(MIN_REST_MS / 2);
+      return true;
+    }
+    Sweep.Interruption duplicates = () -> uploadsAll && !mustUpload && sharing.pollNewPacks();
     long startMs = nowMs();
     long changes = rows.changes();
     long freedBefore = stubs.freedBytes();
@@ -234,20 +229,22 @@ public final class CopyTier {
         overflowedMs = nowMs();
         overflowedShare = share;
       }
-      if (mayMove && sweep.free(wanted - (stubs.freedBytes() - freedBefore), use, uploadsAll)) {
+      if (mayMove
+          && sweep.free(wanted - (stubs.freedBytes() - freedBefore), use, uploadsAll, duplicates)) {
         sweepRest = Rest.NONE;
         return true;
       }
     }
-    if (!uploadsAll) {
-      moving.pause(MIN_REST_MS / 2);
-      return true;
-    }
     // Uploads take most of the time of a sweep that has moved something.
-    sweepRest =
+    Rest rest =
         restAfter(
             stubs.freedBytes() - freedBefore >= Pack.USUAL_BYTES ? nowMs() : startMs, changes);
-    return false;
+    if (uploadsAll) {
+      sweepRest = rest;
+    } else {
+      pageSweepRest = rest;
+    }
+    return !uploadsAll;
   }
 
   private boolean tidy(long share) throws IOException {
@@ -345,11 +342,21 @@ public final class CopyTier {
     return copy.keyspace().deferred().names().size();
   }
 
+  /// Lists the deferred keys. Waits for the store.
+  ///
+  /// @param deletes whether a primary deletes those that need a missing or corrupt pack
+  public List<LostKey> lostKeys(boolean deletes) throws IOException {
+    return catchingUp.lostKeys(deletes);
+  }
+
+  int shard() {
+    return copy.shard();
+  }
+
   /// Ends its threads, before those of the storage.
   public void stop() throws InterruptedException {
     tier.remove(this);
     moving.stop(true);
-    catchingUp.stop(false);
-    loaders.close();
+    catchingUp.stop();
   }
 }

@@ -89,16 +89,21 @@ final class References {
     return borrowed.size() > 0;
   }
 
-  /// Takes a reserved name.
+  /// Whether the next name needs a new list, which omits the used names that the catalog lacks.
+  boolean isSeriesFull() {
+    return nextNumber == PackId.PER_SERIES;
+  }
+
+  /// Takes a reserved name. Its pack must be in the catalog, or abandoned, before the next list.
   PackId nameFor(byte[] content, boolean isShareable) throws IOException {
-    if (nextNumber == PackId.PER_SERIES) {
+    if (isSeriesFull()) {
       startSeries();
     }
     nextNumber += 2;
     return PackId.of(series, nextNumber - (isShareable ? 2 : 1), content);
   }
 
-  /// Lets the copy use a pack of the series in which another holder uploads.
+  /// Lets the copy use a pack that another holder's list names.
   void borrow(PackId pack, ReferenceList source) throws IOException {
     if (!borrowed.contains(pack)) {
       PackSet wanted = source.holdings().all().only(pack.series()).addAll(borrowed);

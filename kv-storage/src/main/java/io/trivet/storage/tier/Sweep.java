@@ -6,9 +6,11 @@ import io.trivet.storage.pack.Stub;
 import io.trivet.storage.pack.TieredRows;
 import io.trivet.storage.store.StoreException;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Moves a copy's least recently used values out, continuing where it last stopped.
 ///
@@ -24,6 +26,12 @@ final class Sweep {
   private Pack pack = new Pack();
   private boolean isPackShareable;
   private boolean isPackDue;
+
+  /// A reason to end a sweep before its goal.
+  @FunctionalInterface
+  interface Interruption {
+    boolean isDue() throws IOException;
+  }
 
   /// @param isMissing whether the store lacks a pack, so that a cached value is the last copy
   Sweep(
@@ -41,30 +49,43 @@ final class Sweep {
     this.walk = new RowWalk(rows.local());
   }
 
-  /// Frees about so many bytes, if rows of at most this use have them; returns whether they had.
+  /// Frees about so many bytes, if rows of at most this use have them; returns false if they had
+  /// too few.
   ///
   /// @param uploadsAll false to leave the rows that another copy is about to upload
-  boolean free(long bytes, RowChoice.Use limit, boolean uploadsAll) throws IOException {
+  /// @param interruption is asked after each pack
+  boolean free(long bytes, RowChoice.Use limit, boolean uploadsAll, Interruption interruption)
+      throws IOException {
     long goal = stubs.freedBytes() + bytes;
     BooleanSupplier hasSeenAll = walk.fullCircle();
     pack = new Pack();
-    while (stubs.freedBytes() < goal && !hasSeenAll.getAsBoolean()) {
-      transfers.requireRunning();
-      int lap = walk.laps();
-      isPackDue = false;
-      try {
-        walk.step((key, row) ->
-            stubs.freedBytes() < goal
-                && !hasSeenAll.getAsBoolean()
-                && take(key, row, limit, uploadsAll));
-      } finally {
-        stubs.write();
+    try (PackPipeline uploads = new PackPipeline(transfers, this::link)) {
+      while (stubs.freedBytes() < goal && !hasSeenAll.getAsBoolean()) {
+        transfers.requireRunning();
+        int lap = walk.laps();
+        isPackDue = false;
+        try {
+          walk.step((key, row) ->
+              stubs.freedBytes() < goal
+                  && !hasSeenAll.getAsBoolean()
+                  && take(key, row, limit, uploadsAll));
+        } finally {
+          stubs.write();
+        }
+        if (isPackDue || walk.laps() != lap) {
+          upload(uploads);
+          if (interruption.isDue()) {
+            uploads.drain();
+            return true;
+          }
+        }
+        if (stubs.freedBytes() + uploads.uploadingBytes() >= goal) {
+          uploads.drain();
+        }
       }
-      if (isPackDue || walk.laps() != lap) {
-        upload();
-      }
+      upload(uploads);
+      uploads.drain();
     }
-    upload();
     return stubs.freedBytes() >= goal;
   }
 
@@ -91,13 +112,18 @@ final class Sweep {
     return !isPackDue;
   }
 
-  private void upload() throws IOException {
+  private void upload(PackPipeline uploads) throws IOException {
     if (pack.isEmpty()) {
       return;
     }
+    if (references.isSeriesFull()) {
+      uploads.drain(); // the next list must name their packs (O4)
+    }
     byte[] content = pack.finish();
-    PackId id = references.nameFor(content, isPackShareable);
-    transfers.upload(id, content);
-    stubs.link(id, content, UnaryOperator.identity(), _ -> false);
+    uploads.upload(references.nameFor(content, isPackShareable), content);
+  }
+
+  private void link(PackId id, byte @Nullable [] content) throws StoreException {
+    stubs.link(id, Objects.requireNonNull(content), UnaryOperator.identity(), _ -> false);
   }
 }

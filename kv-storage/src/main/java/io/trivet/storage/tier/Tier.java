@@ -35,6 +35,8 @@ public final class Tier {
   private static final long READ_AHEAD_BYTES = 8 << 20;
   private static final long POLL_MS = 200;
   private static final int MAX_ADMIN_REQUESTS = 32;
+  private static final long HEAP_BYTES_PER_TRANSFER = 128L << 20;
+  private static final int MAX_BACKGROUND_TRANSFERS = 12;
   private static final long FIRST_RETRY_MS = 10_000;
   private static final long MISSING_RETRY_MS = 60_000;
 
@@ -53,6 +55,12 @@ public final class Tier {
   private final Map<Path, String> refusals = new ConcurrentHashMap<>();
   private final TierLoop loop = new TierLoop();
   private final Semaphore adminRequests = new Semaphore(MAX_ADMIN_REQUESTS);
+  private final Semaphore transferPermits =
+      new Semaphore(
+          Math.clamp(
+              Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_TRANSFER - 1,
+              0,
+              MAX_BACKGROUND_TRANSFERS));
   private volatile boolean isRoundWanted;
   private long roundNs;
   private int failedRounds;
@@ -183,9 +191,11 @@ public final class Tier {
     return copies.stream().mapToLong(figure).sum();
   }
 
-  /// As far as it knows.
-  public boolean canReadAllValues() {
-    return client.isAvailable() && total(copy -> copy.missingPacks() + copy.deferredKeys()) == 0;
+  /// Of its copy of a shard, as far as it knows.
+  public boolean canReadAllValues(int shard) {
+    return client.isAvailable()
+        && total(copy -> copy.shard() == shard ? copy.missingPacks() + copy.deferredKeys() : 0)
+            == 0;
   }
 
   /// Notes why the copy in a directory cannot open; an empty reason if it can.
@@ -245,6 +255,15 @@ public final class Tier {
 
   String node() {
     return node;
+  }
+
+  ThreadFactory threads() {
+    return threads;
+  }
+
+  /// Bounds the packs on the heap, beyond one for each copy.
+  Semaphore transferPermits() {
+    return transferPermits;
   }
 
   Clock clock() {

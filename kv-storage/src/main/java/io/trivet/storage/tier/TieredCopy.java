@@ -9,6 +9,7 @@ import io.trivet.storage.pack.TieredRows;
 import io.trivet.storage.pack.TieredStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.upkeep.HousekeepingThread;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
@@ -18,6 +19,7 @@ import java.util.function.LongSupplier;
 /// What tiering uses of a running storage.
 ///
 /// @param directory of its checkpoint
+/// @param mayWrite whether a primary may change keys now, between two turns of the housekeeping
 /// @param spareBytes of the disk, beyond the reserve
 /// @param onCorrupt has the copy replaced by a full resync
 public record TieredCopy(
@@ -28,8 +30,10 @@ public record TieredCopy(
     GroupLog log,
     Checkpointer checkpointer,
     CheckpointThread checkpoints,
+    HousekeepingThread housekeeping,
     LongSupplier committedSequence,
     BooleanSupplier isPrimary,
+    BooleanSupplier mayWrite,
     LongSupplier spareBytes,
     Consumer<CorruptStoreException> onCorrupt) {
   TieredRows rows() {

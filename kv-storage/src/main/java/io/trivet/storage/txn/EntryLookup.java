@@ -71,6 +71,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   private @Nullable Redirection scratch;
   private boolean raisesMisses;
   private boolean readsOnlyLocally;
+  private boolean findsOutdated;
   private long hits;
   private long misses;
 
@@ -428,7 +429,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   /// store.
   private void refuseDeferred(Entry entry) {
     ColdKey key = coldKey(entry, true);
-    if (!txn.isReplay() && keyspace.deferred().contains(key)) {
+    if (!txn.isReplay() && !findsOutdated && keyspace.deferred().contains(key)) {
       entry.missed();
       throw new ColdMissException(key);
     }
@@ -509,6 +510,16 @@ final class EntryLookup implements Keyspace.ReadCounts {
         : keyspace.coldKeys().loadHeld(key);
   }
 
+  /// The entry of a deferred key, as it was before its skipped changes. Nothing of it expires.
+  Entry outdatedEntry(Bytes key) {
+    findsOutdated = true;
+    try {
+      return entry(key);
+    } finally {
+      findsOutdated = false;
+    }
+  }
+
   /// [OwnedTxn#withoutRemoteReads].
   <T> T withoutRemoteReads(Supplier<T> work) {
     readsOnlyLocally = true;
@@ -528,6 +539,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   void meet(Entry entry) {
     if (!RecordDescriptor.isDue(entry.record(), txn.nowMs())
         || txn.isApplyingDraft
+        || findsOutdated
         || (txn.showsExpiredMirrors && (entry.isGuarded() || txn.isReadOnly()))) {
       entry.announced(true);
       return;

@@ -213,6 +213,11 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
     held.unlock();
   }
 
+  /// [#remove] for a deferred key, whose deferral the caller ends after the commit.
+  public boolean removeDeferred(Bytes key) {
+    return changes.remove(lookup.outdatedEntry(key));
+  }
+
   // Roll back
 
   @Override

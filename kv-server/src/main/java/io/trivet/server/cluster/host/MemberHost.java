@@ -231,8 +231,12 @@ public final class MemberHost {
     divide();
     steps.forEach(this::take);
     splits.look(map);
-    boolean takesPrimaries = ClusterOptions.failsOver(config) && runner.canReadAllValues();
-    returns.look(map, shards.values(), takesPrimaries, thread.nowNs());
+    returns.look(
+        map,
+        shards.values(),
+        ClusterOptions.failsOver(config),
+        runner::canReadAllValues,
+        thread.nowNs());
     tickUnlessSettled(map);
   }
 

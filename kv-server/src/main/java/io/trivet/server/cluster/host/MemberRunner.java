@@ -26,8 +26,8 @@ public interface MemberRunner {
   /// Opens a port that a shard has left, on which every command on data is answered with MOVED.
   Running redirect(FreedPort port);
 
-  /// False if a primary on this node could not read some of its remote values.
-  default boolean canReadAllValues() {
+  /// False if a primary of the shard on this node could not read some of its remote values.
+  default boolean canReadAllValues(int shard) {
     return true;
   }
 

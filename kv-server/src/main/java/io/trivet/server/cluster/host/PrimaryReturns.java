@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,7 @@ final class PrimaryReturns {
     /// The map's preference when the primary was moved away from here; -1 if it was not.
     long suspendedIn = -1;
 
+    boolean lacksValues;
     int attempts;
     long attemptNs;
   }
@@ -79,7 +81,13 @@ final class PrimaryReturns {
   /// Notes the roles of the members, and starts at most one planned failover.
   ///
   /// @param takesPrimaries whether this node may ask for any
-  void look(ClusterMap map, Collection<HostedShard> shards, boolean takesPrimaries, long nowNs) {
+  /// @param canReadAllValues whether this node reaches all remote values of a shard
+  void look(
+      ClusterMap map,
+      Collection<HostedShard> shards,
+      boolean takesPrimaries,
+      IntPredicate canReadAllValues,
+      long nowNs) {
     List<Integer> asked = new ArrayList<>();
     Map<Candidate, GroupAccess> led = new LinkedHashMap<>();
     boolean isHandingOver = false;
@@ -104,7 +112,10 @@ final class PrimaryReturns {
       RosterStatus status = hosted.rosterStatus();
       if (intent != null && status != null) {
         led.put(candidate(map, hosted, intent, status, history, nowNs), group);
-      } else if (intent != null && takesPrimaries && asks(history, shard, intent, facts)) {
+      } else if (intent != null
+          && takesPrimaries
+          && asks(history, shard, intent, facts)
+          && isReadable(history, hosted.number, canReadAllValues)) {
         asked.add(hosted.number);
       }
     }
@@ -153,6 +164,17 @@ final class PrimaryReturns {
     return table.self().equals(intent.preferredPrimary())
         && facts.role() == GroupFacts.Role.STANDBY
         && history.suspendedIn != shard.versions().preferred();
+  }
+
+  private static boolean isReadable(History history, int shard, IntPredicate canReadAllValues) {
+    boolean lackedValues = history.lacksValues;
+    history.lacksValues = !canReadAllValues.test(shard);
+    if (history.lacksValues && !lackedValues) {
+      LOG.warn(
+          "this node stays standby until it can read all remote values. See kv tier status shard={}",
+          shard);
+    }
+    return !history.lacksValues;
   }
 
   private Candidate candidate(

@@ -9,6 +9,7 @@ import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Help;
+import io.trivet.server.config.DirectiveText;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -16,9 +17,12 @@ import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.gc.ReferenceList;
 import io.trivet.storage.pack.PackId;
 import io.trivet.storage.tier.CopyTier;
+import io.trivet.storage.tier.LostKey;
 import io.trivet.storage.tier.Tier;
 import io.trivet.storage.tier.TierClient;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -43,6 +47,10 @@ final class TierCommand {
                         tier.requestRound();
                         return Reply.OK;
                       }),
+              subcommand(
+                  "DISCARD",
+                  "Deletes the next deferred keys that a primary on this node has lost.",
+                  _ -> tier -> lostKeys(tier, true)),
               Help.of("TIER", "7.2.0", CommandGroup.SERVER),
               subcommand(
                   "HOLDERS",
@@ -52,6 +60,10 @@ final class TierCommand {
                   "LISTS",
                   "Describes the current reference lists in the store.",
                   _ -> TierCommand::lists),
+              subcommand(
+                  "LOST",
+                  "Lists the deferred keys, and whether they need a missing or corrupt pack.",
+                  _ -> tier -> lostKeys(tier, false)),
               subcommand(
                   "PACKS",
                   "Lists the next packs that this node uses.",
@@ -74,7 +86,7 @@ final class TierCommand {
             .since("7.2.0")
             .group(CommandGroup.SERVER)
             .summary(summary)
-            .complexity("O(N) where N is the number of packs")
+            .complexity("O(N) where N is the number of packs or deferred keys")
             .flags(CommandFlag.ADMIN, CommandFlag.NOSCRIPT, CommandFlag.STALE, CommandFlag.NO_MULTI)
             .arguments(arguments),
         work);
@@ -115,6 +127,26 @@ final class TierCommand {
                         list.holdings().node(),
                         list.holdings().shard(),
                         list.holdings().packs().size())));
+  }
+
+  /// State, shard, database and quoted key, separated by spaces.
+  private static Reply lostKeys(Tier tier, boolean deletes) throws IOException {
+    List<LostKey> found = new ArrayList<>();
+    for (CopyTier copy : tier.copies()) {
+      found.addAll(copy.lostKeys(deletes));
+      if (found.stream().anyMatch(LostKey::isDeleted)) {
+        break; // a failure of the next copy would hide their names
+      }
+    }
+    return texts(
+        found.stream()
+            .map(key ->
+                "%s %d %d %s"
+                    .formatted(
+                        key.state(),
+                        key.shard(),
+                        key.database(),
+                        DirectiveText.quoted(key.key().toString()))));
   }
 
   private static Work packs(String after) {

@@ -35,12 +35,21 @@ final class PrimaryReturnsTest {
       new PrimaryReturns(new ClusterTable(N1, new SettableClock()));
   private final HostedShard shard = new HostedShard(1, null);
   private final Copy copy = new Copy();
+  private int unreadableShard;
 
   @Test
   void asksAfterItsRestartAndAfterAFailure() {
     assertThat(wanted(ACTIVE, N2, 2, true)).as("it handed over when it stopped").containsExactly(1);
     assertThat(wanted(ACTIVE, N1, 3, true)).isEmpty();
     assertThat(wanted(ACTIVE, N2, 4, false)).containsExactly(1);
+  }
+
+  @Test
+  void asksOnlyWhileItCanReadTheRemoteValuesOfThatShard() {
+    unreadableShard = 1;
+    assertThat(wanted(ACTIVE, N2, 2, false)).isEmpty();
+    unreadableShard = 2;
+    assertThat(wanted(ACTIVE, N2, 2, false)).containsExactly(1);
   }
 
   @Test
@@ -95,7 +104,7 @@ final class PrimaryReturnsTest {
             GroupFacts.Link.NONE,
             GroupFacts.Failover.NONE,
             new GroupFacts.PrimaryChange(epoch, null, primary, 0, isPlanned, false));
-    returns.look(map, List.of(shard), true, 0);
+    returns.look(map, List.of(shard), true, number -> number != unreadableShard, 0);
     return returns.wanted();
   }
 
