@@ -499,6 +499,21 @@ final class NodeTierTest {
 
   @Test
   @Tag("servers")
+  void copyReadsColdPagesThatItsSourceHasTrimmedInTheSameTransaction() throws Exception {
+    site.run(
+        IntStream.range(0, 500)
+            .mapToObj(i -> "RPUSH queue " + ColdData.value(i))
+            .toArray(String[]::new));
+    moveAllOut();
+
+    site.run("MULTI", "COPY queue copy", "LTRIM queue 0 0", "LSET copy 250 new", "EXEC");
+
+    assertThat(site.ask("LINDEX copy 250")).isEqualTo("new");
+    assertThat(site.ask("LINDEX copy 251")).isEqualTo(ColdData.value(251));
+  }
+
+  @Test
+  @Tag("servers")
   void checkpointOfARenamedCollectionNeedsNoStore() throws Exception {
     writeBigHash();
     moveAllOut();

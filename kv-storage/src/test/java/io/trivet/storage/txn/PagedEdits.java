@@ -6,6 +6,7 @@ import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.txn.KeyspaceModel.Held;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
@@ -27,6 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// Nothing is read ahead. As a client's does, a transaction runs until it meets a cold page, is
 /// rolled back, and makes the same choices again when that page has been read.
 public final class PagedEdits {
+  /// After these it reads pages itself, as a server's worker does. No rollback can load the pages
+  /// of a copy that its source has trimmed in the same transaction.
+  private static final int MAX_BRIEF_ATTEMPTS = 1_000;
+
+  private static final int MAX_ATTEMPTS = 2_000;
+
   /// The keys, of database 0. The first two share a slot.
   public static final List<Bytes> KEYS =
       List.of(
@@ -88,10 +95,10 @@ public final class PagedEdits {
     if (keys.isEmpty()) {
       return 0;
     }
-    while (true) {
+    for (int attempt = 1; ; attempt++) {
       KeyspaceModel before = model.copy();
       txn.begin(0, nowMs);
-      if (isLasting) {
+      if (isLasting || attempt > MAX_BRIEF_ATTEMPTS) {
         txn.lasting();
       }
       txn.lock(KEYS.stream().mapToInt(key -> Slot.of(key.array())).toArray(), KEYS.size());
@@ -99,7 +106,7 @@ public final class PagedEdits {
       try {
         try {
           new Attempt(txn, model, keys, new SplittableRandom(seed)).run();
-        } catch (ColdMissException | FrameTooLargeException e) {
+        } catch (ColdMissException | FrameTooLargeException | NoRoomException e) {
           missed = e instanceof ColdMissException miss ? miss.keys() : missed;
           rolledBackMisses += !missed.isEmpty() && txn.changedBytes() > 0 ? 1 : 0;
           txn.breakOff(e);
@@ -112,6 +119,7 @@ public final class PagedEdits {
       } finally {
         txn.unlock();
       }
+      assertThat(attempt).as("attempts that miss %s", missed).isLessThan(MAX_ATTEMPTS);
       loader.load(missed);
     }
   }
