@@ -22,6 +22,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
 
 /// Sends each request to [ThreeShards] and to one server, and fails at the first difference.
 final class ComparedServers implements AutoCloseable {
+  private static final String SCRATCH_DATABASE = "15";
   private static final String[] DIRECTIVES = {
     "--enable-debug-command", "yes", "--notify-keyspace-events", "KAnoc"
   };
@@ -163,7 +165,7 @@ final class ComparedServers implements AutoCloseable {
     return cluster.await(cluster.start(home, cluster.exec(database(), queue, watched), scripts));
   }
 
-  /// Sends EXECs of different clients at once. One server runs them in the order of their replies.
+  /// Sends EXECs of different clients at once. One server runs them one after another.
   void concurrently(int home, List<List<List<String>>> queues) {
     history.add(home + ", concurrently: " + queues);
     Map<ThreeShards.Started, List<Request>> answered =
@@ -175,13 +177,51 @@ final class ComparedServers implements AutoCloseable {
     }
     cluster.settle();
     answered.putAll(running);
-    answered.forEach((exec, requests) -> {
-      client.send("MULTI");
-      requests.forEach(client::send);
-      client.take();
-      assertThat(exec.reply(protocol)).as(this::describe).isEqualTo(client.ask("EXEC"));
-    });
+    for (ThreeShards.Started exec : serialOrder(answered)) {
+      assertThat(exec.reply(protocol))
+          .as(this::describe)
+          .isEqualTo(execOnSingle(answered.get(exec)));
+    }
     compareEvents();
+  }
+
+  /// The order of the replies, except that an EXEC moves forward if that explains its reply: a
+  /// shard that was only read releases its keys before the commit.
+  private List<ThreeShards.Started> serialOrder(Map<ThreeShards.Started, List<Request>> answered) {
+    List<ThreeShards.Started> order = new ArrayList<>(answered.keySet());
+    for (int late = matchingReplies(order, answered), at = late; late < order.size() && at > 0; ) {
+      Collections.swap(order, at, at - 1);
+      int matching = matchingReplies(order, answered);
+      at = matching > late ? matching : at - 1;
+      late = Math.max(late, matching);
+    }
+    return order;
+  }
+
+  /// Tries an order on a copy of the database.
+  private int matchingReplies(
+      List<ThreeShards.Started> order, Map<ThreeShards.Started, List<Request>> requests) {
+    int database = database();
+    for (String line : single.contents()) {
+      String key = line.split(" ")[1];
+      client.ask("COPY", key, key, "DB", SCRATCH_DATABASE);
+    }
+    client.ask("SELECT", SCRATCH_DATABASE);
+    long count =
+        order.stream()
+            .takeWhile(exec -> exec.reply(protocol).equals(execOnSingle(requests.get(exec))))
+            .count();
+    client.ask("FLUSHDB");
+    client.ask("SELECT", "" + database);
+    singleSubscribers.forEach(NodeClient::take);
+    return (int) count;
+  }
+
+  private String execOnSingle(List<Request> requests) {
+    client.send("MULTI");
+    requests.forEach(client::send);
+    client.take();
+    return client.ask("EXEC");
   }
 
   void watch(String key) {
