@@ -11,6 +11,8 @@ import io.trivet.it.wire.Wire;
 import io.trivet.storage.disk.RealDisk;
 import java.io.File;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -300,6 +302,55 @@ final class NodeTierTest {
     info.await("deferred_keys", keys -> keys == 0);
     assertThat(site.ask("HGET renamed f1")).isEqualTo("new");
     assertThat(site.ask("GET big")).isEqualTo("other");
+  }
+
+  /// The WAL starts again behind a checkpoint, which cannot have the changes of deferred keys.
+  @Test
+  @Tag("servers")
+  void forcedStartBehindACorruptWalWaitsForTheStore() throws Exception {
+    site.run("APPEND {0}0 x");
+    node.kill();
+    Files.move(store, folder.resolve("away"));
+    node.restart(options(store));
+    site.run("SET marker intact", "SAVE");
+    node.kill();
+    corruptWalAt("intact");
+    String[] forced =
+        Stream.concat(Stream.of(options(store)), Stream.of("--force-truncate-log", "yes"))
+            .toArray(String[]::new);
+
+    assertThat(NodeProcess.refused(folder.resolve("node"), forced).log()).contains("object store");
+
+    Files.move(folder.resolve("away"), store);
+    node.restart(forced);
+    assertThat(site.ask("GET {0}0")).isEqualTo(ColdData.value(0) + "x");
+    assertThat(site.ask("GET marker")).isEqualTo("intact");
+  }
+
+  /// No checkpoint can make that frame unnecessary, so another copy has to take over.
+  @Test
+  @Tag("servers")
+  void corruptFrameOfADeferredKeyMakesTheCopyCorrupt() throws Exception {
+    site.run("APPEND {0}0 suffix");
+    restartWithoutPacks();
+
+    corruptWalAt("suffix");
+
+    assertThat(site.ask("TIER LOST")).contains(".wal");
+    Patience.until(node::log, () -> node.log().contains("corruption found"));
+  }
+
+  private void corruptWalAt(String text) throws IOException {
+    for (File segment :
+        folder.resolve("node/data/wal").toFile().listFiles((_, name) -> name.endsWith(".wal"))) {
+      int offset = Files.readString(segment.toPath(), StandardCharsets.ISO_8859_1).indexOf(text);
+      if (offset >= 0) {
+        try (RandomAccessFile file = new RandomAccessFile(segment, "rw")) {
+          file.seek(offset);
+          file.write('?');
+        }
+      }
+    }
   }
 
   private void restartWithoutPacks() throws Exception {

@@ -93,9 +93,10 @@ public record Recovery(
         log = GroupLog.open(wal, logOptions, redoSequence, storedSequence, replay, listener);
         checkLineage(store, manifest, log);
         manifest = replay.finish(log);
-        storedSequence = Math.max(storedSequence, manifest.redoSequence());
+        storedSequence = replay.storedSequence();
         replayedBytes = replay.bytes();
       }
+      requireDeferredFrames(keyspace, manifest, log);
       keyspace.hasOlderPeers(false);
       store.compact();
       StartReport report =
@@ -186,6 +187,16 @@ public record Recovery(
               .formatted(manifest.redoSequence(), manifest.redoEpoch(), epoch),
           "Put the directories back that belong together, or take the data from a standby",
           null);
+    }
+  }
+
+  /// A forced start may leave a gap in the WAL. While keys are deferred no checkpoint can pass it,
+  /// so the next start would lose all later writes.
+  private static void requireDeferredFrames(
+      Keyspace keyspace, CheckpointManifest manifest, GroupLog log) throws IOException {
+    if (!keyspace.deferred().isEmpty() && log.firstSequence() > manifest.redoSequence()) {
+      throw new IOException(
+          "the truncated WAL has changes to values that cannot be read from the object store. Start again with the same options once the store and its packs are back, or restore a backup");
     }
   }
 

@@ -17,11 +17,11 @@ import java.io.IOException;
 final class RecoveryReplay implements FrameVisitor, AutoCloseable {
   private final Keyspace keyspace;
   private final CheckpointStore store;
-  private final long storedSequence;
   private final BulkLoad loads;
   private final StartRoom room;
   private final LogReplay replay;
   private CheckpointManifest manifest;
+  private long storedSequence;
   private long position;
   private boolean isSkipping;
 
@@ -80,9 +80,16 @@ final class RecoveryReplay implements FrameVisitor, AutoCloseable {
   private void checkpoint(GroupLog log) throws IOException {
     replay.finish();
     manifest = room.checkpoints().write(keyspace, store, manifest, log, position);
+    storedSequence = position;
     keyspace.hasOlderPeers(!manifest.isExtended());
     room.checkpointed(keyspace, loads.nowMs());
     replay.forgetStringLengths();
+  }
+
+  /// The highest version that the store may have. With deferred keys, a checkpoint stores versions
+  /// without advancing its redo sequence.
+  long storedSequence() {
+    return storedSequence;
   }
 
   /// Bytes of the frames' payload.

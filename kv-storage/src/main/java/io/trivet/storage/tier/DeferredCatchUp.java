@@ -2,7 +2,9 @@ package io.trivet.storage.tier;
 
 import io.trivet.storage.cold.ReadPool;
 import io.trivet.storage.cold.ReaderThreads;
+import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.replay.DeferredReplay;
+import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.util.List;
@@ -71,10 +73,18 @@ final class DeferredCatchUp {
 
   private void pass() throws IOException {
     long startMs = nowMs();
-    replay.run(
-        copy.checkpointer()::redoSequence,
-        Math.min(copy.committedSequence().getAsLong(), copy.log().durableSequence()),
-        loop::isRunning);
+    try {
+      replay.run(
+          copy.checkpointer()::redoSequence,
+          Math.min(copy.committedSequence().getAsLong(), copy.log().durableSequence()),
+          loop::isRunning);
+    } catch (CorruptFrameException e) {
+      copy.onCorrupt()
+          .accept(
+              new CorruptStoreException(
+                  copy.store().describe(), "deferred keys need a corrupt frame of " + e.file(), e));
+      throw e;
+    }
     passEndMs = nowMs();
     passDurationMs = passEndMs - startMs;
   }

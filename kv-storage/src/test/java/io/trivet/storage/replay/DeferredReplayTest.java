@@ -18,7 +18,7 @@ final class DeferredReplayTest {
   private static final int STEPS = 500;
 
   static LongStream seeds() {
-    return TestSeeds.required(2).stream();
+    return TestSeeds.required(2).withRegressions(74).stream();
   }
 
   @ParameterizedTest

@@ -26,6 +26,7 @@ import io.trivet.storage.log.LogReceiver;
 import io.trivet.storage.log.LogSyncer;
 import io.trivet.storage.pack.TieredStore;
 import io.trivet.storage.store.CheckpointStore;
+import io.trivet.storage.store.HighestVersion;
 import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.TierException;
@@ -134,6 +135,9 @@ public final class SimStandby {
                 disk, tier.over(store, false), clock, StartRooms.checkpointing(clock, seed));
     this.deferredReplay =
         new DeferredReplay(keyspace(), recovery.store(), log(), Runnable::run, clock);
+    assertThat(recovery.storedSequence())
+        .as("the limit of a rollback")
+        .isGreaterThanOrEqualTo(HighestVersion.read(store));
     this.epoch = recovery.nextEpoch();
     this.committed = recovery.storedSequence(); // of the rest a start knows nothing
     keyspace().limits(Workload.SMALL);
