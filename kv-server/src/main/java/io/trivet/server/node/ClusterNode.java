@@ -260,6 +260,9 @@ final class ClusterNode implements ServingPart, MapAccess {
     if (isRemoved() && !ClusterOptions.nodes(config).isEmpty()) {
       MembershipFiles.markRemoved(config.get(DurabilityOptions.DIR));
     }
+    if (isRemoved()) {
+      members.releaseDroppedCopies();
+    }
   }
 
   @Override

@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -120,6 +121,16 @@ final class ShardDirectories implements MemberStore {
       }
     }
     return found;
+  }
+
+  /// Deletes the data of the copies that a committed roster has dropped (E7). No member may be
+  /// open.
+  void clearDropped() throws IOException {
+    for (Map.Entry<Integer, StoredMember> member : scan().entrySet()) {
+      if (member.getValue().data() == Data.DROPPED) {
+        clear(member.getKey(), false);
+      }
+    }
   }
 
   /// The node's other shards must not depend on that.

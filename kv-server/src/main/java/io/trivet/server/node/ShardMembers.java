@@ -71,7 +71,11 @@ final class ShardMembers implements MemberRunner {
 
   /// What there is once the node has a map.
   private record Begun(
-      Peering peering, MaxClientsShare clients, GroupThread thread, MemberHost host) {}
+      Peering peering,
+      MaxClientsShare clients,
+      GroupThread thread,
+      MemberHost host,
+      ShardDirectories store) {}
 
   /// Something that is done with a member.
   @FunctionalInterface
@@ -112,7 +116,7 @@ final class ShardMembers implements MemberRunner {
         new ShardDirectories(
             config.get(DurabilityOptions.DIR), peering.side().raft().tombstones(), volatileClones);
     MemberHost host = new MemberHost(config, table, store, this, thread, disk);
-    begun = new Begun(peering, clients, thread, host);
+    begun = new Begun(peering, clients, thread, host, store);
     port.begin(peering.side().transport());
     host.begin();
   }
@@ -239,6 +243,14 @@ final class ShardMembers implements MemberRunner {
       forEach(member -> member.close(withCheckpoint));
     } finally {
       disk.close();
+    }
+  }
+
+  /// Follows [#close] on a removed node, which has no next start to release their packs.
+  void releaseDroppedCopies() {
+    Tier tier = node.runtime().tier();
+    if (tier != null && begun != null) {
+      tier.releaseAfterClose(begun().store()::clearDropped);
     }
   }
 

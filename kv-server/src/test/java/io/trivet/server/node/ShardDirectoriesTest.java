@@ -60,6 +60,18 @@ final class ShardDirectoriesTest {
   }
 
   @Test
+  void removedNodeDeletesOnlyItsDroppedCopies() throws IOException {
+    create("shard-4/wal/1", "shard-5/wal/1");
+    directories.write(3, new StoredMember(1, Data.DROPPED, 1));
+    directories.write(4, new StoredMember(1, Data.DOUBTFUL, 1));
+    directories.write(5, new StoredMember(1, Data.PRESENT, 1));
+
+    directories.clearDropped();
+
+    assertThat(files()).contains("shard-4/wal/1", "shard-5/wal/1").doesNotContain("shard-3/wal/1");
+  }
+
+  @Test
   void interruptedSettingAsideEndsInOneDirectory() throws IOException {
     create("set-aside-shard-3.new/checkpoint/1", "set-aside-shard-3-1/wal/older");
     directories.clear(3, true);

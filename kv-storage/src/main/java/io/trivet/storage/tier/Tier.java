@@ -1,5 +1,6 @@
 package io.trivet.storage.tier;
 
+import io.trivet.storage.Interlude;
 import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.gc.Holder;
@@ -27,11 +28,14 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// What the copies of a node share for tiering: the store, the local size and a garbage collector.
 ///
 /// Threads: any.
 public final class Tier {
+  private static final Logger LOG = LoggerFactory.getLogger(Tier.class);
   private static final long READ_AHEAD_BYTES = 8 << 20;
   private static final long POLL_MS = 200;
   private static final int MAX_ADMIN_REQUESTS = 32;
@@ -40,6 +44,7 @@ public final class Tier {
   private static final long FIRST_RETRY_MS = 10_000;
   private static final long MISSING_RETRY_MS = 60_000;
 
+  private final ObjectStore store;
   private final String node;
   private final Path root;
   private final Path outbox;
@@ -76,6 +81,7 @@ public final class Tier {
       Clock clock,
       ThreadFactory threads)
       throws IOException {
+    this.store = store;
     this.node = node;
     this.root = root;
     this.options = options;
@@ -272,6 +278,19 @@ public final class Tier {
 
   RandomGenerator random() {
     return random;
+  }
+
+  /// Deletes more checkpoints, and makes one attempt to release the packs of all deleted ones.
+  public void releaseAfterClose(Interlude<IOException> deletion) {
+    TierClient last = new TierClient(store, () -> options().timeoutMs(), clock, threads);
+    try {
+      deletion.run();
+      HolderFile.releaseAll(RealDisk.at(outbox), last, random);
+    } catch (IOException e) {
+      LOG.warn("the packs of this node stay until kv tier forget reason={}", FileFailure.text(e));
+    } finally {
+      last.close();
+    }
   }
 
   /// Ends the collector and all requests.

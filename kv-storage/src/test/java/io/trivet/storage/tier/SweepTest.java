@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.cold.Residence;
+import io.trivet.storage.gc.HolderFile;
+import io.trivet.storage.gc.ListCache;
 import io.trivet.storage.gc.PackSet;
 import io.trivet.storage.gc.ReferenceList;
 import io.trivet.storage.keyspace.Keyspace;
@@ -158,6 +160,19 @@ final class SweepTest {
     clock.advanceMs(1_000);
 
     assertThat(standby.sharing.pollNewPacks()).isTrue();
+  }
+
+  @Test
+  void stoppedNodeReleasesOnlyTheCopiesThatItDeletes() throws IOException {
+    Copy kept = new Copy("second");
+    copy.sweepAll(() -> false);
+    tier.close();
+
+    tier.releaseAfterClose(() -> HolderFile.deleteAndRelease(directory.resolve("first")));
+
+    assertThat(ReferenceList.current(new ListCache(bucket).all()))
+        .extracting(ReferenceList::name)
+        .containsExactly(kept.references.list());
   }
 
   private static byte[] key(int number) {
