@@ -62,6 +62,10 @@ public final class CopyTier {
   /// Until when a standby leaves the rows that copies share to its primary.
   private long sharingEndMs;
 
+  /// Whether new packs have extended that time. Only then is a sweep for the other rows worth its
+  /// scan, because they could otherwise wait without limit.
+  private boolean isSharing;
+
   private long siblingPollMs = POLL_MS;
   private long nextSiblingPollMs;
   private Rest sweepRest = Rest.NONE;
@@ -151,6 +155,7 @@ public final class CopyTier {
     }
     if (localBytes <= share) {
       expectSharedPacks();
+      isSharing = false;
     }
     return tidy(share) ? 0 : POLL_MS;
   }
@@ -208,20 +213,24 @@ public final class CopyTier {
     if (!hasGrown && !isOver(sweepRest, 0)) {
       return false;
     }
+    long freedBefore = stubs.freedBytes();
+    long wanted = Math.min(MAX_STEP_BYTES, localBytes - share + share / HEADROOM_PARTS);
     if (sharing.adopt(MAX_STEP_BYTES)) {
       expectSharedPacks();
+      isSharing = true;
       sweepRest = Rest.NONE;
-      return true;
+      // A primary sweeps on, so that a few packs do not cost a compaction of their own.
+      if (!copy.isPrimary().getAsBoolean() || stubs.freedBytes() - freedBefore >= wanted / 2) {
+        return true;
+      }
     }
-    if (!uploadsAll && !hasRested(pageSweepRest, 0)) {
+    if (!uploadsAll && !(isSharing && hasRested(pageSweepRest, 0))) {
       moving.pause(MIN_REST_MS / 2);
       return true;
     }
     Sweep.Interruption duplicates = () -> uploadsAll && !mustUpload && sharing.pollNewPacks();
     long startMs = nowMs();
     long changes = rows.changes();
-    long freedBefore = stubs.freedBytes();
-    long wanted = Math.min(MAX_STEP_BYTES, localBytes - share + share / HEADROOM_PARTS);
     for (RowChoice.Use use : RowChoice.Use.values()) {
       boolean mayMove =
           use != RowChoice.Use.HOT || (uploadsAll && stubs.freedBytes() - freedBefore < wanted / 2);

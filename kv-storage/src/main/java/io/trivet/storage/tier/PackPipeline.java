@@ -1,6 +1,8 @@
 package io.trivet.storage.tier;
 
 import io.trivet.storage.pack.PackId;
+import io.trivet.storage.pack.PackInfo;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,11 +31,14 @@ final class PackPipeline implements AutoCloseable {
   /// Gets the pack of a finished transfer.
   @FunctionalInterface
   interface Completion {
-    /// The content is null if a download found it missing or corrupt
-    void accept(PackId pack, byte @Nullable [] content) throws IOException;
+    /// The content is null if a download found it missing or corrupt.
+    void accept(PackId pack, @Nullable Content content) throws IOException;
   }
 
-  private record Transfer(PackId pack, int uploadBytes, Future<Optional<byte[]>> content) {}
+  /// A pack's bytes with their SHA-256, which the transfer's thread computes.
+  record Content(PackInfo info, Bytes bytes) {}
+
+  private record Transfer(PackId pack, int uploadBytes, Future<Optional<Content>> content) {}
 
   PackPipeline(Transfers transfers, Completion completion) {
     this.transfers = transfers;
@@ -58,7 +63,9 @@ final class PackPipeline implements AutoCloseable {
 
   private void start(PackId pack, int uploadBytes, Callable<Optional<byte[]>> request)
       throws IOException {
-    FutureTask<Optional<byte[]>> task = new FutureTask<>(request);
+    FutureTask<Optional<Content>> task =
+        new FutureTask<>(() ->
+            request.call().map(bytes -> new Content(PackInfo.of(pack, bytes), Bytes.of(bytes))));
     tier.threads().newThread(task).start();
     running.add(new Transfer(pack, uploadBytes, task));
     if (running.size() < MAX_TRANSFERS && tier.transferPermits().tryAcquire()) {
@@ -82,9 +89,9 @@ final class PackPipeline implements AutoCloseable {
   }
 
   private void completeOldest() throws IOException {
-    byte[] content = TierLoop.await(running.getFirst().content).orElse(null);
+    Content content = TierLoop.await(running.getFirst().content).orElse(null);
     completion.accept(running.removeFirst().pack, content);
-    transfers.pace(content == null ? 0 : content.length, pacedNs);
+    transfers.pace(content == null ? 0 : content.bytes.length(), pacedNs);
     pacedNs = tier.clock().monotonicNs();
   }
 

@@ -76,9 +76,9 @@ final class PackSharing {
     return tier.clock().monotonicNs() - polledNs >= POLL_NS && !findPacks(1).isEmpty();
   }
 
-  private void link(PackId pack, byte @Nullable [] content) throws StoreException {
+  private void link(PackId pack, PackPipeline.@Nullable Content content) throws StoreException {
     if (content != null) {
-      stubs.link(pack, content, choice::ownKey, key -> choice.use(key) == RowChoice.Use.HOT);
+      stubs.link(content, choice::ownKey, key -> choice.use(key) == RowChoice.Use.HOT);
     }
     downloadedOf(pack.series()).set(pack.number());
   }

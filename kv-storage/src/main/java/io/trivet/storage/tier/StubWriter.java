@@ -1,8 +1,6 @@
 package io.trivet.storage.tier;
 
 import io.trivet.storage.pack.Pack;
-import io.trivet.storage.pack.PackId;
-import io.trivet.storage.pack.PackInfo;
 import io.trivet.storage.pack.Stub;
 import io.trivet.storage.pack.TieredRows;
 import io.trivet.storage.store.StoreException;
@@ -43,13 +41,14 @@ final class StubWriter {
   /// Points each row that still has its bytes in a listed and uploaded pack there (O2, O3).
   ///
   /// @param staysLocal which rows keep their value beside the stub
-  void link(PackId pack, byte[] content, UnaryOperator<byte[]> ownKey, Predicate<byte[]> staysLocal)
+  void link(PackPipeline.Content pack, UnaryOperator<byte[]> ownKey, Predicate<byte[]> staysLocal)
       throws StoreException {
-    rows.add(PackInfo.of(pack, content));
+    rows.add(pack.info());
+    byte[] content = pack.bytes().array();
     for (Pack.Row row : Pack.rows(content)) {
       byte[] key = ownKey.apply(row.key().array());
       byte[] value = Arrays.copyOfRange(content, row.offset(), row.offset() + row.length());
-      Stub stub = Stub.of(pack, content, row);
+      Stub stub = Stub.of(pack.info().id(), content, row);
       replace(
           key,
           value,

@@ -59,7 +59,7 @@ final class Sweep {
     long goal = stubs.freedBytes() + bytes;
     BooleanSupplier hasSeenAll = walk.fullCircle();
     pack = new Pack();
-    try (PackPipeline uploads = new PackPipeline(transfers, this::link)) {
+    try (PackPipeline uploads = new PackPipeline(transfers, (_, content) -> link(content))) {
       while (stubs.freedBytes() < goal && !hasSeenAll.getAsBoolean()) {
         transfers.requireRunning();
         int lap = walk.laps();
@@ -123,7 +123,7 @@ final class Sweep {
     uploads.upload(references.nameFor(content, isPackShareable), content);
   }
 
-  private void link(PackId id, byte @Nullable [] content) throws StoreException {
-    stubs.link(id, Objects.requireNonNull(content), UnaryOperator.identity(), _ -> false);
+  private void link(PackPipeline.@Nullable Content content) throws StoreException {
+    stubs.link(Objects.requireNonNull(content), UnaryOperator.identity(), _ -> false);
   }
 }
