@@ -115,7 +115,7 @@ final class TierDiscard implements Callable<Integer> {
           "lost on a standby; if the primary has it, overwrite it there or replace this node";
       case RENAMED ->
           "renamed or moved while it was unreadable; only a flush of the database removes it";
-      case MIRRORED -> "mirrored; reseed or remove the link";
+      case MIRRORED -> "mirrored; remove the link, or reseed it if it covers the whole database";
       case BUSY -> "not deleted because the shard is busy; try again";
     };
   }
