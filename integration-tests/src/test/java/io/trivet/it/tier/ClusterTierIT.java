@@ -127,7 +127,7 @@ final class ClusterTierIT {
       new TierInfo(cluster.port(node))
           .await("remote_bytes", bytes -> bytes > 39L * ColdData.GROUP_BYTES);
     }
-    cluster.options("--tier-local-size=40mb");
+    cluster.options("--tier-local-size=40mb", "--maxmemory=8mb");
     assertThat(cluster.process(1).terminate()).isZero();
     cluster.start(1);
     cluster.awaitWhole();
@@ -141,7 +141,6 @@ final class ClusterTierIT {
       ColdData.verify(wire, 4);
       ColdData.verify(wire, 4);
     }
-    cluster.options("--maxmemory=8mb"); // not on the primary, which names only keys in its memory
     cluster.start(2);
     cluster.awaitWhole();
     new TierInfo(cluster.port(2)).awaitLastRead();
