@@ -251,18 +251,46 @@ public final class Residence {
     return evict(random, nowMs, USUAL_SAMPLES, Choice.EVERYTHING, Long.MAX_VALUE);
   }
 
-  /// Lets a clean entry go, the one unused for longest among a sample of a slot; the slot is the
-  /// first that has something to give from a random one on.
+  /// Lets a clean entry go, the one unused for longest among a sample. The sample spans several
+  /// slots if they have few entries ([EvictionSample]).
   ///
   /// @param samples entries that are compared
   /// @param inUseBytes up to this size collections may go that are used more often than they could
   ///   be read
   /// @return bytes freed; 0 if nothing is clean that could go
   public long evictUnused(RandomGenerator random, long nowMs, int samples, long inUseBytes) {
-    return evict(random, nowMs, samples, Choice.EVERYTHING, inUseBytes);
+    if (keyspace.isVolatile()) {
+      return 0;
+    }
+    long freed = blocks.coolLarge(random);
+    if (freed == 0) {
+      freed = evictSampled(random, nowMs, samples, inUseBytes);
+    }
+    return freed > 0 ? freed : evict(random, nowMs, samples, Choice.EVERYTHING, inUseBytes);
   }
 
-  /// [#evictUnused] of large collections only.
+  private long evictSampled(RandomGenerator random, long nowMs, int samples, long inUseBytes) {
+    EvictionSample.Ranking ranking = (table, cell) -> sampleRank(table, cell, nowMs, inUseBytes);
+    SlotTable table = new EvictionSample(keyspace, random, samples, ranking).choose();
+    if (table == null || !EvictionSample.tryLock(keyspace, table)) {
+      return 0;
+    }
+    return evictAndUnlock(
+        table.slot(), _ -> evictFrom(table, random, nowMs, samples, Choice.EVERYTHING, inUseBytes));
+  }
+
+  private long sampleRank(SlotTable table, int cell, long nowMs, long inUseBytes) {
+    long record = table.record(cell);
+    boolean canCool = blocks.canCool(table, record);
+    if (canCool && !blocks.isSmall(table, record)) {
+      return EvictionSample.PAGED;
+    }
+    return canCool || mayGoWhole(table, cell, nowMs, Choice.EVERYTHING, inUseBytes)
+        ? rank(record, nowMs)
+        : EvictionSample.PINNED;
+  }
+
+  /// [#evictUnused] of large collections only, from the sample of one slot.
   public long evictCollection(RandomGenerator random, long nowMs, int samples, long inUseBytes) {
     return evict(random, nowMs, samples, Choice.COLLECTIONS, inUseBytes);
   }

@@ -18,6 +18,7 @@ import io.trivet.storage.table.Space;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.Idempotency;
+import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -577,7 +578,8 @@ public final class Keyspace {
     cooledKeys.increment();
   }
 
-  /// The tables of a slot, one for each space that was used; under the slot's lock.
+  /// The tables of a slot, one for each space that was used. Without the slot's lock they may be
+  /// stale or freed, so only their counters may be read.
   public SlotTable[] tables(int slot) {
     return tables[slot];
   }
@@ -685,6 +687,7 @@ public final class Keyspace {
   }
 
   private void tables(int slot, SlotTable[] all) {
+    VarHandle.releaseFence(); // a reader without the lock must not see null elements
     tables[slot] = all;
     firstTables[slot] = all.length == 0 ? null : all[0];
   }
