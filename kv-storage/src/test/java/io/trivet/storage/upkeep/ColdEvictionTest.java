@@ -157,7 +157,9 @@ class ColdEvictionTest {
     assertThat(cache.evicted).isEmpty();
     write("first", 20);
     cache.idle();
-    assertThat(cache.evicted.size()).isBetween(20, 20 * (EvictionAllowance.DISK_FACTOR + 2));
+    // Tombstones can grow a table, and that evicts more keys than the writes have added.
+    int mostPerWrite = EvictionAllowance.WAL_FACTOR * (EvictionAllowance.DISK_FACTOR + 1);
+    assertThat(cache.evicted.size()).isBetween(20, 20 * mostPerWrite);
     write("second", KEYS / 2);
     cache.idle();
     assertThat(cache.coldKeys()).isZero();
