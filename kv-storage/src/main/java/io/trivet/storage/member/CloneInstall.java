@@ -67,13 +67,16 @@ public final class CloneInstall {
       return;
     }
     folders.sync(); // whoever renamed it may have died before
+    // A power cut may keep both names of a renamed directory. The new one has any later writes.
+    boolean isMoved = folders.has(ImageInstall.WAL) && folders.has(ImageInstall.CHECKPOINT);
     for (String name : List.of(ImageInstall.WAL, ImageInstall.CHECKPOINT)) {
-      if (folders.has(ADOPTED + "/" + name)) {
+      if (!isMoved && folders.has(ADOPTED + "/" + name)) {
         folders.rename(ADOPTED + "/" + name, name);
       }
     }
     folders.sync();
     folders.delete(ADOPTED);
+    folders.sync();
   }
 
   /// Deletes the clone, or what a crash has left of it; that is durable on return.

@@ -115,6 +115,33 @@ final class SplitTest {
     assertThat(crashed).isDirectoryNotContaining("glob:**/clone*");
   }
 
+  /// A rename changes two directories, and a power cut may leave only the target's change.
+  @Test
+  void adoptionWhoseOldNamesSurviveAPowerCutKeepsTheChildsLaterWrites() throws IOException {
+    Path crashed = root.resolve("crashed");
+    Path oldNames = root.resolve("old-names");
+    try (RunningClone clone = beginClone()) {
+      assertThat(clone.syncThrough(write(KEYS / 2, KEYS))).isTrue();
+      copyAsItIs(CloneInstall.clonePath(child), CloneInstall.clonePath(crashed));
+      copyAsItIs(CloneInstall.clonePath(child), oldNames);
+    }
+    CloneInstall.adopt(crashed);
+    long end;
+    try (TestNode node = TestNode.start(crashed, OPTIONS)) {
+      end = SlotTrim.append(node.storage(), UPPER, null, 1);
+      node.stop();
+    }
+    Files.move(oldNames, crashed.resolve(CloneInstall.ADOPTED));
+
+    CloneInstall.recover(crashed);
+
+    assertThat(crashed).isDirectoryNotContaining("glob:**/clone*");
+    try (TestNode node = TestNode.start(crashed, OPTIONS)) {
+      assertThat(node.storage().log().appendedSequence()).isGreaterThanOrEqualTo(end);
+      assertHasOnly(node, UPPER);
+    }
+  }
+
   /// The child has the rows only under a key of a slot that it drops.
   @Test
   void childKeepsACollectionThatWasRenamedIntoItsSlotsDuringTheClone() throws IOException {
