@@ -13,7 +13,6 @@ import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.digest.Verification;
 import io.trivet.storage.digest.VerificationStep;
 import io.trivet.storage.disk.Disk;
-import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogAppender;
@@ -672,26 +671,15 @@ public final class Storage implements AutoCloseable {
     return recovery.store().figures();
   }
 
-  /// Makes a last checkpoint, if all is committed and it takes no longer than `timeoutMs`, and
-  /// closes. Without it the next start replays more log; nothing is lost.
+  /// Makes a last checkpoint, if all is committed, the store has space and it takes no longer than
+  /// `timeoutMs`, and closes. Without it the next start replays more log; nothing is lost.
   public void close(long timeoutMs) throws IOException {
     try {
-      if (checkpointer != null && log().failure() == null && commitsAll()) {
-        checkpointNow(timeoutMs);
+      if (checkpointer != null) {
+        FinalCheckpoint.write(this, committedSequence, timeoutMs);
       }
     } finally {
       close();
-    }
-  }
-
-  /// Syncs the log, which commits all on a single node. A member that has left its group hears of
-  /// no further commit, and a checkpoint would wait for it in vain (I9).
-  private boolean commitsAll() throws IOException {
-    try {
-      long end = log().flush();
-      return committedSequence.getAsLong() >= end;
-    } catch (DiskFullException e) {
-      return false;
     }
   }
 

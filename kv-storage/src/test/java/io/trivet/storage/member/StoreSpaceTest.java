@@ -1,6 +1,7 @@
 package io.trivet.storage.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.disk.SimFault;
@@ -15,6 +16,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A store that a quota has stopped is opened anew when there is space, and only then.
 @Timeout(60)
@@ -42,25 +45,63 @@ final class StoreSpaceTest implements StorageListener {
 
   @Test
   void aCheckpointThatIsStoppedTellsOfIt() throws Exception {
-    try (Storage storage =
-            SimStorage.recover(disk, store, OPTIONS, new SettableClock(), random, this);
-        OwnedTxn txn = storage.transaction()) {
-      storage.beginEpoch(1);
+    try (Storage storage = recover()) {
+      startWithOneWrite(storage, full(true));
+      var _ = storage.checkpoint();
+      assertThat(told.take()).isEqualTo("anew");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void stopSkipsItsCheckpointIfTheStoreIsFull(boolean isAlreadyWaiting) throws Exception {
+    long end;
+    try (Storage storage = recover()) {
+      end = startWithOneWrite(storage, full(false));
+      if (isAlreadyWaiting) {
+        var _ = storage.checkpoint();
+        assertThat(told.take()).isEqualTo("lacks");
+      }
+      storage.close(TestNode.TIMEOUT_MS);
+    }
+    store.model().beforeWrite(() -> {});
+    try (Storage storage = recover()) {
+      assertThat(storage.log().appendedSequence()).isEqualTo(end);
+      assertThat(storage.startReport().replayedBytes()).isPositive();
+    }
+  }
+
+  @Test
+  void stopReportsOtherFailuresOfItsCheckpoint() throws Exception {
+    try (Storage storage = recover()) {
+      startWithOneWrite(storage, new IOException("bad sector"));
+      assertThatThrownBy(() -> storage.close(TestNode.TIMEOUT_MS))
+          .hasRootCauseMessage("bad sector");
+    }
+  }
+
+  private Storage recover() throws IOException {
+    return SimStorage.recover(disk, store, OPTIONS, new SettableClock(), random, this);
+  }
+
+  /// Returns the end of the log. Every write to the store then throws `failure`.
+  private long startWithOneWrite(Storage storage, IOException failure) throws IOException {
+    storage.beginEpoch(1);
+    try (OwnedTxn txn = storage.transaction()) {
       txn.begin(0, 0);
       txn.lockAll();
       txn.putString(Bytes.EMPTY, Bytes.EMPTY);
       txn.commit();
       txn.unlock();
-      long end = storage.log().flush();
-      store
-          .model()
-          .beforeWrite(() -> {
-            throw full(true);
-          });
-      storage.start(() -> end, () -> false, Thread.ofPlatform().daemon().factory());
-      var _ = storage.checkpoint();
-      assertThat(told.take()).isEqualTo("anew");
     }
+    long end = storage.log().flush();
+    store
+        .model()
+        .beforeWrite(() -> {
+          throw failure;
+        });
+    storage.start(() -> end, () -> false, Thread.ofPlatform().daemon().factory());
+    return end;
   }
 
   @Override
