@@ -1,6 +1,7 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ChunkLimits;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
@@ -241,12 +242,7 @@ final class WorkerExecution {
     return client.session().server().scripts().longRun();
   }
 
-  /// Starts a load or a wait for memory, and waits for its end; returns its error, or null.
-  private static @Nullable CommandError await(Consumer<ColdLoader.Completion> start) {
-    IOException failure = awaitEnd(start);
-    return failure == null ? null : ErrorReplies.coldRead(failure);
-  }
-
+  /// Starts a load or a wait for memory, and waits for its end; returns its failure, or null.
   private static @Nullable IOException awaitEnd(Consumer<ColdLoader.Completion> start) {
     CompletableFuture<@Nullable IOException> end = new CompletableFuture<>();
     start.accept(end::complete);
@@ -368,7 +364,13 @@ final class WorkerExecution {
     /// Returns why the job is given up, or null if it can run again.
     private @Nullable CommandError awaitRoom(NoRoomException need) {
       long bytes = policy.bytesToAwait();
-      return await(done -> services.memoryRoom().await(bytes, need.isCollection(), done));
+      IOException failure =
+          awaitEnd(done -> services.memoryRoom().await(bytes, need.isCollection(), done));
+      if (DraftRestart.isCrowdedOut(need, bytes, failure)
+          && !ChunkLimits.isCache(job.client.session().server())) { // it could stop eviction
+        restartAsDraftIfPossible();
+      }
+      return failure == null ? null : ErrorReplies.coldRead(failure);
     }
 
     /// The wait for the turn has an end, because who has it may be waiting for this worker.

@@ -197,6 +197,8 @@ final class BranchTask {
     if (refusal != null) {
       if (work.divide()) { // the changes of its earlier commands may be what fills memory
         startDivided();
+      } else if (abort instanceof Abort.Cold) { // home may run the command in chunks
+        refuse(KeyspaceBranches.rejected(ErrorText.OVER_MEMORY_LIMIT));
       } else {
         refuse(KeyspaceBranches.rejected(refusal.reply()));
       }

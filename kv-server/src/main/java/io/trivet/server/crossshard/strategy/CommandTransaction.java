@@ -171,7 +171,7 @@ final class CommandTransaction implements BatchMember {
 
   @Override
   public boolean retriesAfter(Outcome refusal) {
-    if (refusal instanceof Outcome.TooLarge
+    if (Escalation.isForSize(refusal)
         && !isBatch()
         && home.chunkLimits().get() != null
         && escalation.switchToChunks()) {

@@ -2,6 +2,9 @@ package io.trivet.server.crossshard.strategy;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.ChunkedHandler;
+import io.trivet.server.crossshard.protocol.Outcome;
+import io.trivet.server.reply.ErrorText;
+import java.util.Set;
 
 /// Switches a request to the plans for large data, once it has turned out to need them. Small
 /// requests thus need no round to learn their size.
@@ -9,6 +12,10 @@ import io.trivet.server.command.ChunkedHandler;
 /// Threads: the shard's. One per request.
 final class Escalation {
   private static final int MAX_PATTERN_KEYS = 1_024;
+
+  /// A command keeps some pages of each source in memory, so many sources can fill it.
+  private static final Set<String> MEMORY_ERRORS =
+      Set.of(ErrorText.OVER_MEMORY_LIMIT.text(), ErrorText.TOO_MANY_PAGES.text());
 
   private boolean canUseChunks;
   private boolean usesChunks;
@@ -21,8 +28,14 @@ final class Escalation {
     return isSupported && usesChunks;
   }
 
-  /// For a request that has been refused as too large. Returns false if that changes no plan so
-  /// far.
+  /// Whether the size of a request's values can be the reason for this refusal.
+  static boolean isForSize(Outcome refusal) {
+    return refusal instanceof Outcome.TooLarge
+        || (refusal instanceof Outcome.Rejected(String error) && MEMORY_ERRORS.contains(error));
+  }
+
+  /// For a request that has been refused [for its size][#isForSize]. Returns false if that changes
+  /// no plan so far.
   boolean switchToChunks() {
     boolean changes = canUseChunks && !usesChunks;
     usesChunks |= changes;
