@@ -90,11 +90,6 @@ final class Replies {
     return reply.isError() && OVER_LIMIT.matcher(reply.text()).find();
   }
 
-  /// Whether the call was refused for the size of its reply.
-  static boolean isReplyTooLarge(WireReply reply) {
-    return reply.isError() && reply.text().contains("than the node has for answers");
-  }
-
   /// Whether the server does not know if the call took effect.
   static boolean isInDoubt(WireReply reply) {
     return reply.isError() && code(reply).equals("INDOUBT");

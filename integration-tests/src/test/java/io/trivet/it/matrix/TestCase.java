@@ -17,7 +17,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -294,17 +293,7 @@ final class TestCase implements AutoCloseable {
 
   private boolean isExcused(WireReply reply) {
     return Replies.isExcused(scenario, command, reply)
-        || (addsTooMuch() && Replies.isOverLimit(reply))
-        || (repliesTooMuch() && Replies.isReplyTooLarge(reply));
-  }
-
-  /// Five values for each of 100,000 elements are three times the documented size of a request. A
-  /// script also holds them in Lua.
-  private boolean repliesTooMuch() {
-    return scenario.data() == Data.MANY_ELEMENTS
-        && (scenario.context() == Context.SCRIPT || scenario.context() == Context.FUNCTION)
-        && command.name().startsWith("sort")
-        && Collections.frequency(calls().getFirst().arguments(), "GET") >= 5;
+        || (addsTooMuch() && Replies.isOverLimit(reply));
   }
 
   /// One transaction may add half of `maxmemory`. Copies of many keys exceed that.
