@@ -33,7 +33,7 @@ final class ManySourcesTest {
           + " unpack(KEYS, 3))";
 
   @Test
-  void everyContextStoresTheIntersection(@TempDir Path directory) throws IOException {
+  void everyContextComputesTheIntersection(@TempDir Path directory) throws IOException {
     try (Deployment deployment = new Deployment(directory, Server.DURABLE, true)) {
       var _ = deployment.start();
       try (Wire wire = deployment.connect(Placement.LOCAL)) {
@@ -50,6 +50,12 @@ final class ManySourcesTest {
             replies.put(name, intersect(wire, keys).toString());
             replies.put(name + " in MULTI", intersectInMulti(wire, keys).toString());
             replies.put(name + " in a script", intersectInScript(wire, keys).toString());
+          }
+        }
+
+        for (List<String> keys : List.of(local, all)) {
+          for (String command : List.of("ZINTERCARD", "ZINTER", "ZUNION")) {
+            replies.put(command + " from " + keys.getFirst(), count(wire, command, keys));
           }
         }
 
@@ -78,6 +84,15 @@ final class ManySourcesTest {
   private static WireReply intersect(Wire wire, List<String> keys) throws IOException {
     wire.send(join(List.of("ZINTERSTORE", "{a}target", "" + keys.size()), keys));
     return wire.read();
+  }
+
+  /// The size of a result that is not stored, as an integer reply; or the error.
+  private static String count(Wire wire, String command, List<String> keys) throws IOException {
+    wire.send(join(List.of(command, "" + keys.size()), keys));
+    WireReply reply = wire.read();
+    return reply instanceof WireReply.Aggregate members
+        ? ":" + members.elements().size()
+        : reply.toString();
   }
 
   private static WireReply intersectInMulti(Wire wire, List<String> keys) throws IOException {

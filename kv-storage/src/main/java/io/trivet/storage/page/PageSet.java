@@ -2,6 +2,7 @@ package io.trivet.storage.page;
 
 import io.trivet.storage.Invariant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -306,6 +307,12 @@ public final class PageSet {
     long before = memory.heapBytes() + memory.nativeBytes();
     cache.evictDownTo(memory, before - bytes, durableRound);
     return before - memory.heapBytes() - memory.nativeBytes();
+  }
+
+  /// Whether this is still its reader, and none of these pages is in use.
+  public boolean isIdle(PageReader owner, Collection<Page> read) {
+    return owner.equals(reader)
+        && read.stream().noneMatch(page -> page instanceof Node node && node.isPinned());
   }
 
   /// Evicts a leaf that was read, unless it has changed or is in use.

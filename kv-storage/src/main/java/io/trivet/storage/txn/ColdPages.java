@@ -38,7 +38,8 @@ public final class ColdPages {
 
   private ColdPages() {}
 
-  /// Has all pages in memory, if the key holds a collection. That is no access.
+  /// Has all pages in memory, if the key holds a collection. That is no access. They stay until the
+  /// transaction reads pages of another collection.
   ///
   /// @throws io.trivet.storage.keyspace.NoRoomException if memory has no room for them now
   public static void requireWhole(KeyspaceTxn txn, Bytes key) {

@@ -13,6 +13,7 @@ import java.util.SequencedSet;
 final class HeldPages {
   private final KeyspaceTxn txn;
   private final SequencedSet<PagedForm> released = new LinkedHashSet<>();
+  private final KeptLeaves kept = new KeptLeaves();
 
   HeldPages(KeyspaceTxn txn) {
     this.txn = txn;
@@ -20,7 +21,7 @@ final class HeldPages {
 
   /// What reads the cold pages of an entry's collection for this transaction.
   PageReader readerOf(Entry entry, CollectionValue value) {
-    return new PageFaults(txn, entry, value);
+    return new PageFaults(txn, kept, entry, value);
   }
 
   /// An entry refers to this collection.
@@ -44,6 +45,7 @@ final class HeldPages {
 
   /// The transaction has ended.
   void forget() {
+    kept.forget();
     while (!released.isEmpty()) {
       txn.keyspace().nativePages().freeSoon(released.removeLast());
     }

@@ -16,6 +16,7 @@ import java.util.Queue;
 /// slots. So unless memory is ample it evicts the leaves that it has read, but for the latest, and
 /// above the limit all other clean pages too, so that other keys can be written. That ends at its
 /// first change of the collection: an undo may need any page that it uses from then on.
+/// [KeptLeaves] bounds the sum over all collections.
 ///
 /// Threads: the transaction's.
 final class PageFaults implements PageReader {
@@ -26,42 +27,69 @@ final class PageFaults implements PageReader {
   private static final int AMPLE_RATIO = 4;
 
   private final KeyspaceTxn txn;
+  private final KeptLeaves all;
   private final Entry entry;
   private final CollectionValue value;
+  private final PageSet pageSet;
   private final Queue<Page> kept = new ArrayDeque<>(0);
   private long keptBytes;
 
-  PageFaults(KeyspaceTxn txn, Entry entry, CollectionValue value) {
+  PageFaults(KeyspaceTxn txn, KeptLeaves all, Entry entry, CollectionValue value) {
     this.txn = txn;
+    this.all = all;
     this.entry = entry;
     this.value = value;
+    this.pageSet = Objects.requireNonNull(value.paged()).pages();
   }
 
   @Override
   public void read(List<Page> pages, boolean isContinued) {
     Invariant.check(!txn.isReplay(), "a replay or an undo meets a cold page", entry.space(), 0);
-    if (txn.isLasting() && !isContinued && !entry.isChanged() && !entry.hasPendingValue()) {
-      evictOldest();
-      evictIfFull(pages);
+    if (txn.isLasting()) {
+      all.evictFor(this, pageSet.limits().leafBytes());
+      if (!isContinued && isUnchanged()) {
+        evictOldest();
+        evictIfFull(pages);
+      }
     }
     ColdPages.read(txn, entry, value, pages);
     for (Page page : pages) {
       kept.add(page);
       keptBytes += page.bytes();
     }
+    all.add(this, keptBytes);
+  }
+
+  /// Whether memory can easily keep so many bytes of leaves.
+  boolean hasAmpleRoom(long bytes) {
+    return txn.keyspace().excessBytes() == 0 && txn.keyspace().hasRoom(AMPLE_RATIO * bytes, true);
+  }
+
+  /// Evicts the leaves that it has read, in favor of another collection. A walk that is under way
+  /// keeps them, or it would read ahead again for each leaf.
+  void evictAll() {
+    if (isUnchanged() && pageSet.isIdle(this, kept)) {
+      while (!kept.isEmpty()) {
+        evictFirst();
+      }
+    }
+  }
+
+  private boolean isUnchanged() {
+    return !entry.isChanged() && !entry.hasPendingValue();
   }
 
   private void evictOldest() {
-    PageSet pages = Objects.requireNonNull(value.paged()).pages();
-    long mostBytes = (long) MOST_KEPT_LEAVES * pages.limits().leafBytes();
-    while (kept.size() > LEAST_KEPT_PAGES
-        && keptBytes > mostBytes
-        && (txn.keyspace().excessBytes() > 0
-            || !txn.keyspace().hasRoom(AMPLE_RATIO * keptBytes, true))) {
-      keptBytes -= kept.element().bytes();
-      var _ = txn.lookup().addHeldPages(-kept.element().bytes());
-      pages.evictLeaf(kept.remove());
+    long mostBytes = (long) MOST_KEPT_LEAVES * pageSet.limits().leafBytes();
+    while (kept.size() > LEAST_KEPT_PAGES && keptBytes > mostBytes && !hasAmpleRoom(keptBytes)) {
+      evictFirst();
     }
+  }
+
+  private void evictFirst() {
+    keptBytes -= kept.element().bytes();
+    var _ = txn.lookup().addHeldPages(-kept.element().bytes());
+    pageSet.evictLeaf(kept.remove());
   }
 
   /// This frees the branches of a long walk, and what was in memory before it.
@@ -70,11 +98,10 @@ final class PageFaults implements PageReader {
     if (excessBytes == 0 && txn.keyspace().hasRoom(0, true)) {
       return;
     }
-    PageSet pages = Objects.requireNonNull(value.paged()).pages();
     long bytes = excessBytes + needed.stream().mapToLong(Page::bytes).sum();
     needed.forEach(Page::pin);
     kept.forEach(Page::pin);
-    var _ = pages.evict(bytes, entry.table().durableRound());
+    var _ = pageSet.evict(bytes, entry.table().durableRound());
     kept.forEach(Page::unpin);
     needed.forEach(Page::unpin);
   }

@@ -220,6 +220,37 @@ final class ColdPagesTest {
   }
 
   @Test
+  void aLastingTransactionWalksOverManyCollectionsInLittleMemory() throws IOException {
+    List<Bytes> keys = IntStream.range(0, 40).mapToObj(i -> Bytes.utf8("{l}" + i)).toList();
+    List<Bytes> list = IntStream.range(0, 150).mapToObj(i -> element(i, 1_000)).toList();
+    for (Bytes key : keys) {
+      attempt(txn -> list.forEach(txn.edit(CollectionType.LIST, key)::pushLast));
+      node.commit();
+    }
+    node.checkpoint();
+    isRunning = false;
+    node = node.restart(0);
+    isRunning = true;
+    keyspace().room((bytes, _) -> bytes <= 0);
+    long bytesBefore = keyspace().nativeBytes();
+
+    int misses =
+        node.attempt(
+            KEY,
+            KEY,
+            txn -> {
+              for (Bytes key : keys) {
+                assertThat(txn.view(CollectionType.LIST, key).indexOf(list.getLast()))
+                    .isEqualTo(149);
+              }
+              assertThat(keyspace().nativeBytes() - bytesBefore).isLessThan(1 << 20);
+            },
+            true);
+
+    assertThat(misses).isZero();
+  }
+
+  @Test
   void theDigestOfALargeCollectionPausesBetweenItsParts() throws IOException {
     fillAndRestart(1_000, 1_000);
     int slot = Slot.of(KEY.array());

@@ -188,6 +188,8 @@ public final class PagedEdits {
       }
       if (txn.isLasting() && choices.nextInt(6) == 0) {
         compare(key());
+      } else if (txn.isLasting() && choices.nextInt(4) == 0) {
+        keys.forEach(this::compare); // evicts pages of one collection to read another
       }
     }
 
