@@ -46,6 +46,12 @@ final class LargeAnswerTest {
     refuses(repeated("GET", "SORT", "list", "BY", "nosort"));
   }
 
+  @Test
+  void theKeyNamesOfAllPatternsOfASortAreBoundedTogether() {
+    client.ask("RPUSH", "list", VALUE);
+    refuses(repeated("GET", "SORT", "list", "BY", "nosort"));
+  }
+
   private void refuses(String... request) {
     assertThat(client.ask(request)).startsWith("-ERR the answer would take more memory");
   }

@@ -42,6 +42,14 @@ final class TrackingTest {
     assertThat(reader.take()).isEqualTo(INVALIDATE_K);
   }
 
+  @Test
+  void theKeysThatAPatternOfSortLeadsToAreTracked() {
+    writer.ask("RPUSH", "list", "k");
+    reader.ask("SORT_RO", "list", "BY", "nosort", "GET", "*");
+    writer.ask("SET", "k", "v");
+    assertThat(reader.take()).isEqualTo(INVALIDATE_K);
+  }
+
   /// The prefixes of different clients may be prefixes of each other.
   @Test
   void aChangeFindsExactlyItsPrefixesAmongOthers() {

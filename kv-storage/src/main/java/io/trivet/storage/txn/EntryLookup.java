@@ -214,6 +214,24 @@ final class EntryLookup implements Keyspace.ReadCounts {
     }
   }
 
+  /// [KeyspaceTxn#readOnce].
+  void readOnce(Runnable read) {
+    int before = entries.size();
+    read.run();
+    if (entries.size() != before + 1) {
+      return;
+    }
+    Entry entry = entries.get(before);
+    if (!entry.isChanged()
+        && !entry.hasLoadedValue()
+        && !entry.isReadSinceChange()
+        && entry.table().isComplete()) { // otherwise its charge also bounds the keys pinned for it
+      txn.heap().forget(entry);
+      keys.giveBack(entry.keyAddress(), entry.keyLength());
+      entries.removeLast();
+    }
+  }
+
   /// [#whole] of a key whose collection is loaded next.
   Entry used(Bytes key) {
     Entry entry = whole(key);

@@ -103,6 +103,19 @@ final class EntrySet implements KeyCounts.Tables {
     return entry;
   }
 
+  /// Takes the last [#add] back. No later key has probed past its place in the index.
+  void removeLast() {
+    if (size > LINEAR) {
+      int at = place(get(size - 1).hash());
+      while (index[at] != size) {
+        at = (at + 1) & (index.length - 1);
+      }
+      index[at] = 0;
+    }
+    size--;
+    last = 0;
+  }
+
   /// Gives those that were changed the sequence of their frame.
   void stamp(long sequence, WatchedKeys watched) {
     KeyCounts.publish(this);

@@ -158,6 +158,13 @@ public final class HeldHeap {
     }
   }
 
+  /// The entry of the last lookup has left the transaction.
+  void forget(Entry entry) {
+    if (!met.isEmpty() && met.getLast().equals(entry)) {
+      met.removeLast();
+    }
+  }
+
   /// The collection of a key is about to be used, for which a packed one is copied.
   ///
   /// @throws NoRoomException if it is one too many

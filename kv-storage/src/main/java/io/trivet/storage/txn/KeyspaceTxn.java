@@ -240,6 +240,13 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
     lookup.requireWhole(needed);
   }
 
+  /// Runs a read of one key among very many, and then frees what the transaction holds for it. It
+  /// keeps collections, keys of slots that are partly on disk, and keys that it has used before,
+  /// has expired or tracks for its client.
+  public void readOnce(Runnable read) {
+    lookup.readOnce(read);
+  }
+
   /// Whether a key exists. That is no access: the access clock stays as it is.
   public boolean exists(Bytes key) {
     return lookup.count(lookup.entry(key));

@@ -18,7 +18,12 @@ import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamId;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -152,6 +157,55 @@ class HeldHeapTest {
     leaveNoRoom();
     attempt(KEYS, queued(i -> txn.remove(key(i))));
     assertThat(keyspace.heapBytes()).isZero();
+  }
+
+  @Test
+  void keysThatAreReadOnceNeedNoRoom() {
+    attempt(KEYS, i -> txn.putString(key(i), A));
+    leaveNoRoom();
+    refuse(10_000, i -> txn.string(key(i)));
+
+    attempt(
+        10_000,
+        i -> txn.readOnce(() -> assertThat(txn.string(key(i))).isEqualTo(i < KEYS ? A : null)));
+  }
+
+  @Test
+  void keysThatAreReadOnceDisturbNoOtherKeyOfTheTransaction() {
+    SplittableRandom random = new SplittableRandom(1);
+    Map<Bytes, Bytes> model = new HashMap<>();
+    for (int round = 0; round < 200; round++) {
+      Set<Bytes> written = new HashSet<>();
+      attempt(
+          random.nextInt(100),
+          queued(i -> {
+            Bytes key = key(random.nextInt(KEYS));
+            if (random.nextInt(3) == 0) {
+              txn.putString(key, key(i));
+              model.put(key, key(i));
+              written.add(key);
+            } else {
+              txn.readOnce(() -> assertThat(txn.string(key)).isEqualTo(model.get(key)));
+            }
+            assertThat(txn.keyCount()).isEqualTo(written.size());
+          }));
+    }
+  }
+
+  @Test
+  void aKeyThatExpiresWhileItIsReadOnceIsLogged() {
+    attempt(1, _ -> txn.putString(A, A));
+    attempt(1, _ -> txn.expireAt(A, NOW_MS + 1));
+    long end = log.appendedSequence();
+
+    txn.begin(0, NOW_MS + 2);
+    txn.lockAll();
+    txn.readOnce(() -> assertThat(txn.string(A)).isNull());
+    assertThat(txn.keyCount()).isOne();
+    txn.commit();
+    txn.unlock();
+
+    assertThat(log.appendedSequence()).isGreaterThan(end);
   }
 
   @Test

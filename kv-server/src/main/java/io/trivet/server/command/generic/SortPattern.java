@@ -8,6 +8,8 @@ import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ValueType;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A pattern of SORT's BY and GET, which leads from an element to a value elsewhere.
@@ -87,7 +89,12 @@ final class SortPattern {
     if (!leadsToKeys()) {
       return null;
     }
-    Bytes source = key(element);
+    List<@Nullable Bytes> found = new ArrayList<>(1);
+    txn.readOnce(() -> found.add(valueAt(key(element), txn)));
+    return found.getFirst();
+  }
+
+  private @Nullable Bytes valueAt(Bytes source, KeyspaceTxn txn) {
     ValueType type = txn.type(source);
     if (type != (field == null ? ValueType.STRING : ValueType.HASH)) {
       var _ = txn.exists(source); // counts the lookup

@@ -6,6 +6,8 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.BytesVisitor;
@@ -184,7 +186,7 @@ record Sorting(
       KeyspaceTxn txn,
       ReplySize size) {
     if (weights != null) {
-      requireResident(weights, elements, txn, size);
+      requireResident(weights, elements, txn, new ReplySize());
     }
     List<SortElement> vector = new ArrayList<>(elements.size());
     for (Bytes element : elements) {
@@ -207,24 +209,34 @@ record Sorting(
     return new IndexRange(from, to);
   }
 
+  /// One attempt finds all cold keys of a pattern.
+  ///
+  /// @param names bounds the key names, of which the transaction may keep copies off the heap
   private static void requireResident(
-      SortPattern pattern, List<Bytes> elements, KeyspaceTxn txn, ReplySize size) {
-    List<Bytes> keys = size.listFor(elements.size());
+      SortPattern pattern, List<Bytes> elements, KeyspaceTxn txn, ReplySize names) {
+    List<ColdKey> missing = new ArrayList<>();
     for (Bytes element : elements) {
       Bytes key = pattern.key(element);
-      size.add(key);
-      keys.add(key);
+      names.add(key);
+      try {
+        txn.readOnce(() -> txn.requireResident(key));
+      } catch (ColdMissException miss) {
+        missing.addAll(miss.keys());
+      }
     }
-    txn.requireResident(keys);
+    if (!missing.isEmpty()) {
+      throw new ColdMissException(missing);
+    }
   }
 
   private List<@Nullable Bytes> shown(List<Bytes> elements, KeyspaceTxn txn, ReplySize size) {
     if (gets.isEmpty()) {
       return new ArrayList<>(elements);
     }
+    ReplySize names = new ReplySize();
     for (SortPattern get : gets) {
       if (get.leadsToKeys()) {
-        requireResident(get, elements, txn, size);
+        requireResident(get, elements, txn, names);
       }
     }
     List<@Nullable Bytes> shown = new ArrayList<>();
