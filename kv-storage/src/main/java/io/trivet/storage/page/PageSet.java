@@ -2,7 +2,6 @@ package io.trivet.storage.page;
 
 import io.trivet.storage.Invariant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -309,16 +308,27 @@ public final class PageSet {
     return before - memory.heapBytes() - memory.nativeBytes();
   }
 
-  /// Whether this is still its reader, and none of these pages is in use.
-  public boolean isIdle(PageReader owner, Collection<Page> read) {
-    return owner.equals(reader)
-        && read.stream().noneMatch(page -> page instanceof Node node && node.isPinned());
+  /// Whether this is still its [#reader].
+  public boolean isReadBy(PageReader other) {
+    return other.equals(reader);
+  }
+
+  /// Whether a page of a tree is in use.
+  public static boolean isPinned(Page page) {
+    return page instanceof Node node && node.isPinned();
   }
 
   /// Evicts a leaf that was read, unless it has changed or is in use.
   public void evictLeaf(Page page) {
-    if (page instanceof Leaf leaf && leaf.tree.pages().equals(this)) {
-      var _ = cache.evict(leaf);
+    if (page instanceof Leaf) {
+      evictPage(page);
+    }
+  }
+
+  /// [#evictLeaf] for any page. A branch stays while it has children in memory.
+  public void evictPage(Page page) {
+    if (page instanceof Node node && node.tree.pages().equals(this)) {
+      var _ = cache.evict(node);
     }
   }
 

@@ -1,9 +1,9 @@
 package io.trivet.storage.txn;
 
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SequencedMap;
 
 /// Bounds the leaves that one lasting transaction keeps of all its collections together. While
 /// memory is short, the collections that it read least recently lose theirs.
@@ -14,7 +14,7 @@ final class KeptLeaves {
   private static final int MOST_LEAVES = 128;
 
   /// The bytes that each reader keeps, beginning with the least recently used one.
-  private final SequencedMap<PageFaults, Long> readers = new LinkedHashMap<>();
+  private final Map<PageFaults, Long> readers = new LinkedHashMap<>();
 
   private long bytes;
 
@@ -27,10 +27,16 @@ final class KeptLeaves {
   /// A reader is about to read. The others evict down to the bound, unless memory is ample.
   void evictFor(PageFaults reader, int leafBytes) {
     bytes -= Objects.requireNonNullElse(readers.remove(reader), 0L);
-    while (bytes > (long) MOST_LEAVES * leafBytes && !reader.hasAmpleRoom(bytes)) {
-      Map.Entry<PageFaults, Long> oldest = readers.pollFirstEntry();
-      bytes -= oldest.getValue();
-      oldest.getKey().evictAll();
+    Iterator<Map.Entry<PageFaults, Long>> others = readers.entrySet().iterator();
+    long evictableBytes = bytes;
+    while (evictableBytes > (long) MOST_LEAVES * leafBytes && !reader.hasAmpleRoom(bytes)) {
+      Map.Entry<PageFaults, Long> oldest = others.next();
+      evictableBytes -= oldest.getValue();
+      if (!oldest.getKey().isInUse()) { // a walk would read ahead again for each leaf
+        bytes -= oldest.getValue();
+        oldest.getKey().evictAll();
+        others.remove();
+      }
     }
   }
 

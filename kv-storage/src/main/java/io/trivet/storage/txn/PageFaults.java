@@ -6,9 +6,9 @@ import io.trivet.storage.page.PageReader;
 import io.trivet.storage.page.PageSet;
 import io.trivet.storage.value.CollectionValue;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
 
 /// Gets the cold pages of one collection for one transaction, by [ColdPages#read].
 ///
@@ -31,7 +31,7 @@ final class PageFaults implements PageReader {
   private final Entry entry;
   private final CollectionValue value;
   private final PageSet pageSet;
-  private final Queue<Page> kept = new ArrayDeque<>(0);
+  private final Deque<Page> kept = new ArrayDeque<>(0);
   private long keptBytes;
 
   PageFaults(KeyspaceTxn txn, KeptLeaves all, Entry entry, CollectionValue value) {
@@ -65,13 +65,18 @@ final class PageFaults implements PageReader {
     return txn.keyspace().excessBytes() == 0 && txn.keyspace().hasRoom(AMPLE_RATIO * bytes, true);
   }
 
-  /// Evicts the leaves that it has read, in favor of another collection. A walk that is under way
-  /// keeps them, or it would read ahead again for each leaf.
+  /// Whether a walk is at one of the pages that it keeps.
+  boolean isInUse() {
+    return kept.stream().anyMatch(PageSet::isPinned);
+  }
+
+  /// Evicts the pages that it has read, in favor of another collection.
   void evictAll() {
-    if (isUnchanged() && pageSet.isIdle(this, kept)) {
-      while (!kept.isEmpty()) {
-        evictFirst();
-      }
+    if (isUnchanged() && pageSet.isReadBy(this)) {
+      kept.reversed().forEach(pageSet::evictPage); // leaves before their branches
+      kept.clear();
+      var _ = txn.lookup().addHeldPages(-keptBytes);
+      keptBytes = 0;
     }
   }
 
@@ -82,14 +87,10 @@ final class PageFaults implements PageReader {
   private void evictOldest() {
     long mostBytes = (long) MOST_KEPT_LEAVES * pageSet.limits().leafBytes();
     while (kept.size() > LEAST_KEPT_PAGES && keptBytes > mostBytes && !hasAmpleRoom(keptBytes)) {
-      evictFirst();
+      keptBytes -= kept.element().bytes();
+      var _ = txn.lookup().addHeldPages(-kept.element().bytes());
+      pageSet.evictLeaf(kept.remove());
     }
-  }
-
-  private void evictFirst() {
-    keptBytes -= kept.element().bytes();
-    var _ = txn.lookup().addHeldPages(-kept.element().bytes());
-    pageSet.evictLeaf(kept.remove());
   }
 
   /// This frees the branches of a long walk, and what was in memory before it.
