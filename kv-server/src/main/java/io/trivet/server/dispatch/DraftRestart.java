@@ -8,6 +8,7 @@ import io.trivet.server.command.ScriptRunner;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.route.CrossShardRules;
 import io.trivet.server.session.Session;
+import io.trivet.server.view.StorageFacts;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.memory.MemoryFullException;
@@ -37,15 +38,15 @@ final class DraftRestart {
         && !(spec.strategy() instanceof ShardStrategy.BorrowByPatterns);
   }
 
-  /// Whether a small result has found no room although ever more was freed for it, because each
-  /// attempt fills memory with its sources.
+  /// Whether a result that is within the limit of a write has been refused, because each attempt
+  /// also needs memory for its sources.
   static boolean isCrowdedOut(
-      NoRoomException need, long awaitedBytes, @Nullable IOException failure) {
+      NoRoomException need, StorageFacts storage, @Nullable IOException failure) {
     return failure instanceof MemoryFullException full
         && full.isOverLimit()
         && need.isCollection()
         && !need.endsTransaction()
-        && need.bytes() < awaitedBytes / 2;
+        && need.bytes() <= storage.collectionLimitBytes() / 2;
   }
 
   /// Whether a load has failed for lack of memory.

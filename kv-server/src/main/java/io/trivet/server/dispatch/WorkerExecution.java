@@ -366,7 +366,7 @@ final class WorkerExecution {
       long bytes = policy.bytesToAwait();
       IOException failure =
           awaitEnd(done -> services.memoryRoom().await(bytes, need.isCollection(), done));
-      if (DraftRestart.isCrowdedOut(need, bytes, failure)
+      if (DraftRestart.isCrowdedOut(need, job.client.session().server().storage(), failure)
           && !ChunkLimits.isCache(job.client.session().server())) { // it could stop eviction
         restartAsDraftIfPossible();
       }
