@@ -47,9 +47,14 @@ final class LargeAnswerTest {
   }
 
   @Test
-  void theKeyNamesOfAllPatternsOfASortAreBoundedTogether() {
+  void theKeyNamesOfASortAreBoundedOnlyIfItKeepsThem() {
     client.ask("RPUSH", "list", VALUE);
-    refuses(repeated("GET", "SORT", "list", "BY", "nosort"));
+    String[] sort = repeated("GET", "SORT_RO", "list", "BY", "nosort");
+    assertThat(client.ask(sort)).startsWith("*" + TIMES);
+
+    client.ask("HELLO", "3");
+    client.ask("CLIENT", "TRACKING", "ON");
+    refuses(sort);
   }
 
   private void refuses(String... request) {

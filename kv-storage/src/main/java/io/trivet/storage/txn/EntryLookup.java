@@ -215,21 +215,23 @@ final class EntryLookup implements Keyspace.ReadCounts {
   }
 
   /// [KeyspaceTxn#readOnce].
-  void readOnce(Runnable read) {
+  boolean readOnce(Runnable read) {
     int before = entries.size();
     read.run();
     if (entries.size() != before + 1) {
-      return;
+      return false;
     }
     Entry entry = entries.get(before);
-    if (!entry.isChanged()
-        && !entry.hasLoadedValue()
-        && !entry.isReadSinceChange()
-        && entry.table().isComplete()) { // otherwise its charge also bounds the keys pinned for it
-      txn.heap().forget(entry);
-      keys.giveBack(entry.keyAddress(), entry.keyLength());
-      entries.removeLast();
+    if (entry.isChanged()
+        || entry.hasLoadedValue()
+        || entry.isReadSinceChange()
+        || !entry.table().isComplete()) { // its charge also bounds the keys that are pinned for it
+      return false;
     }
+    txn.heap().forget(entry);
+    keys.giveBack(entry.keyAddress(), entry.keyLength());
+    entries.removeLast();
+    return true;
   }
 
   /// [#whole] of a key whose collection is loaded next.

@@ -243,8 +243,10 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
   /// Runs a read of one key among very many, and then frees what the transaction holds for it. It
   /// keeps collections, keys of slots that are partly on disk, and keys that it has used before,
   /// has expired or tracks for its client.
-  public void readOnce(Runnable read) {
-    lookup.readOnce(read);
+  ///
+  /// @return whether it has freed the key
+  public boolean readOnce(Runnable read) {
+    return lookup.readOnce(read);
   }
 
   /// Whether a key exists. That is no access: the access clock stays as it is.

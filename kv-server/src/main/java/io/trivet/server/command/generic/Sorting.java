@@ -211,16 +211,18 @@ record Sorting(
 
   /// One attempt finds all cold keys of a pattern.
   ///
-  /// @param names bounds the key names, of which the transaction may keep copies off the heap
+  /// @param names bounds the key names, of which the transaction keeps copies off the heap
   private static void requireResident(
       SortPattern pattern, List<Bytes> elements, KeyspaceTxn txn, ReplySize names) {
     List<ColdKey> missing = new ArrayList<>();
     for (Bytes element : elements) {
       Bytes key = pattern.key(element);
-      names.add(key);
       try {
-        txn.readOnce(() -> txn.requireResident(key));
+        if (!txn.readOnce(() -> txn.requireResident(key))) {
+          names.add(key);
+        }
       } catch (ColdMissException miss) {
+        names.add(key);
         missing.addAll(miss.keys());
       }
     }
