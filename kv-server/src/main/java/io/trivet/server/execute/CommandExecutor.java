@@ -31,6 +31,7 @@ import io.trivet.server.session.Session;
 import io.trivet.server.tracking.Tracker;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.key.PlacementRules;
+import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.LockMode;
@@ -74,6 +75,10 @@ public final class CommandExecutor {
       return call.spec().handler().executeAtOnce(call, session, txn);
     } catch (NoRoomException need) {
       throw resultNeedsChunks(txn, session, call, need) ? RollbackException.forOtherShard() : need;
+    } catch (ColdMissException miss) {
+      throw miss.isTooMany() && !txn.isReadOnly() && mayRestartSort(txn, session, call)
+          ? RollbackException.forOtherShard()
+          : miss;
     }
   }
 
@@ -203,21 +208,27 @@ public final class CommandExecutor {
         && mayRestart(session);
   }
 
-  /// The same for a sort or search, whose result has turned out too large to wait for room. A cache
-  /// would have to keep it in memory anyway, and a restarted script cannot use all keys through a
-  /// shard port.
+  /// The same for a sort or search, whose result has turned out too large to wait for room.
   private static boolean resultNeedsChunks(
       OwnedTxn txn, Session session, Call call, NoRoomException need) {
     ServerAccess server = session.server();
     ChunkLimits limits = ChunkLimits.of(server);
-    boolean isShardScript =
-        call.script() != null && server.cluster() != null && !CrossShardRules.applyTo(session);
     return limits != null
         && limits.areExceededBy(need)
         && !need.endsTransaction()
         && need.bytes() > server.storage().collectionLimitBytes() / 2
-        && txn.keyspace().allowsFormat4()
         && ChunkedHandler.describe(call) instanceof ChunkedCommand.Computation
+        && mayRestartSort(txn, session, call);
+  }
+
+  /// Whether a sort or search can restart. A cache would have to keep its data in memory anyway,
+  /// and a restarted script cannot use all keys through a shard port.
+  private static boolean mayRestartSort(OwnedTxn txn, Session session, Call call) {
+    ServerAccess server = session.server();
+    boolean isShardScript =
+        call.script() != null && server.cluster() != null && !CrossShardRules.applyTo(session);
+    return ChunkLimits.of(server) != null
+        && txn.keyspace().allowsFormat4()
         && !ChunkLimits.isCache(server)
         && !(isShardScript && ShardStrategy.usesAllShards(call.spec(), call.request()))
         && mayRestart(session);

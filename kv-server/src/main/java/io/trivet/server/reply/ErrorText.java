@@ -54,6 +54,9 @@ public enum ErrorText {
   TOO_MANY_PAGES(
       "OOM command not allowed when it needs more of a collection in memory than fits at once:"
           + " read or change fewer elements per command, or give the node more memory."),
+  TOO_MANY_COLD_KEYS(
+      "OOM command not allowed when its patterns lead to more keys on disk than fit in memory at"
+          + " once: use LIMIT or fewer patterns."),
   COLLECTION_FULL(
       "OOM command not allowed when a collection has reached its memory limit: remove elements"
           + " from it, or give the node more memory."),

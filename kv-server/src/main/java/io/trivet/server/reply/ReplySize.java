@@ -55,6 +55,11 @@ public final class ReplySize {
     return new BulkList(size, elements, block);
   }
 
+  /// Whether so many plain elements, with so many bytes together, are within the limit.
+  public static boolean fits(long elements, long contentBytes) {
+    return elements * ELEMENT_BYTES + contentBytes <= MOST_BYTES;
+  }
+
   private void requireRoomFor(int elements) {
     if (elements > 1 && (long) elements * elementBytes > MOST_BYTES) {
       throw new CommandError(ErrorText.REPLY_TOO_LARGE);

@@ -6,8 +6,6 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.event.KeyEvent;
-import io.trivet.storage.keyspace.ColdKey;
-import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.BytesVisitor;
@@ -186,7 +184,7 @@ record Sorting(
       KeyspaceTxn txn,
       ReplySize size) {
     if (weights != null) {
-      requireResident(weights, elements, txn, new ReplySize());
+      new PatternKeys(txn, List.of(weights), elements).requireResident();
     }
     List<SortElement> vector = new ArrayList<>(elements.size());
     for (Bytes element : elements) {
@@ -209,38 +207,11 @@ record Sorting(
     return new IndexRange(from, to);
   }
 
-  /// One attempt finds all cold keys of a pattern.
-  ///
-  /// @param names bounds the key names, of which the transaction keeps copies off the heap
-  private static void requireResident(
-      SortPattern pattern, List<Bytes> elements, KeyspaceTxn txn, ReplySize names) {
-    List<ColdKey> missing = new ArrayList<>();
-    for (Bytes element : elements) {
-      Bytes key = pattern.key(element);
-      try {
-        if (!txn.readOnce(() -> txn.requireResident(key))) {
-          names.add(key);
-        }
-      } catch (ColdMissException miss) {
-        names.add(key);
-        missing.addAll(miss.keys());
-      }
-    }
-    if (!missing.isEmpty()) {
-      throw new ColdMissException(missing);
-    }
-  }
-
   private List<@Nullable Bytes> shown(List<Bytes> elements, KeyspaceTxn txn, ReplySize size) {
     if (gets.isEmpty()) {
       return new ArrayList<>(elements);
     }
-    ReplySize names = new ReplySize();
-    for (SortPattern get : gets) {
-      if (get.leadsToKeys()) {
-        requireResident(get, elements, txn, names);
-      }
-    }
+    new PatternKeys(txn, gets, elements).requireResident();
     List<@Nullable Bytes> shown = new ArrayList<>();
     for (Bytes element : elements) {
       for (SortPattern get : gets) {

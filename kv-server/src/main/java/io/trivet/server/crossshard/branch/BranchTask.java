@@ -225,7 +225,9 @@ final class BranchTask {
   }
 
   private void load(ColdMissException miss) {
-    if (work.divideFor(miss)) {
+    if (miss.isTooMany() && branches.hasPeerVersion4() && !ChunkLimits.isCache(branches.server)) {
+      refuse(KeyspaceBranches.rejected(ErrorText.TOO_MANY_COLD_KEYS)); // home reads them in batches
+    } else if (work.divideFor(miss)) {
       startDivided();
     } else if (!reads.add(miss)) {
       refuse(KeyspaceBranches.rejected(ErrorText.COLD_KEYS_DO_NOT_STAY));

@@ -88,7 +88,7 @@ final class Chunking {
     if (limits == null || command == null || movedBytes <= limits.sentWholeBytes()) {
       return null;
     }
-    if (hasPatterns(call) && planner.ranges().shards().size() > 1) {
+    if (hasPatterns(call) && planner.readsPatternKeys()) {
       return null; // home computes the result, and then calls storeList
     }
     if (command.output() instanceof Store(DatabaseKey target, _)) {

@@ -171,6 +171,9 @@ final class CommandTransaction implements BatchMember {
 
   @Override
   public boolean retriesAfter(Outcome refusal) {
+    if (escalation.switchToBatches(refusal)) {
+      return true;
+    }
     if (Escalation.isForSize(refusal)
         && !isBatch()
         && home.chunkLimits().get() != null

@@ -19,6 +19,7 @@ final class Escalation {
 
   private boolean canUseChunks;
   private boolean usesChunks;
+  private boolean usesBatches;
   private long patternKeys;
 
   /// Whether a call that is being planned is to run in chunks (ADR 0115).
@@ -38,6 +39,23 @@ final class Escalation {
   /// no plan so far.
   boolean switchToChunks() {
     boolean changes = canUseChunks && !usesChunks;
+    usesChunks |= changes;
+    return changes;
+  }
+
+  /// Whether even a single shard reads the keys of SORT's patterns in batches.
+  boolean usesBatches() {
+    return usesBatches;
+  }
+
+  /// Returns true if this refusal asks for batches, and the request has not used them so far. A
+  /// result of batches is stored in chunks.
+  boolean switchToBatches(Outcome refusal) {
+    boolean changes =
+        !usesBatches
+            && refusal instanceof Outcome.Rejected(String error)
+            && error.equals(ErrorText.TOO_MANY_COLD_KEYS.text());
+    usesBatches |= changes;
     usesChunks |= changes;
     return changes;
   }

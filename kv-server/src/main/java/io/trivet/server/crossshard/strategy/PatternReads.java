@@ -28,7 +28,7 @@ final class PatternReads {
   }
 
   Plan plan(ShardStrategy.BorrowByPatterns strategy) {
-    if (planner.ranges().shards().size() == 1) {
+    if (!planner.readsPatternKeys()) {
       int shard = planner.ranges().ownerOf(0);
       List<Claim> claims = new ArrayList<>(WHOLE_SHARD);
       claims.addAll(Planner.claims(call, planner.home()));

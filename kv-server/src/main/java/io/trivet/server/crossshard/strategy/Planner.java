@@ -86,6 +86,11 @@ final class Planner {
     return escalation.usesChunks(call);
   }
 
+  /// Whether home reads the keys of SORT's patterns, instead of one shard running all of it.
+  boolean readsPatternKeys() {
+    return ranges().shards().size() > 1 || escalation.usesBatches();
+  }
+
   /// The plan of a call whose values are not known to be large.
   Plan planWhole(Call call) {
     if (call.spec().selectsDatabase()) {
