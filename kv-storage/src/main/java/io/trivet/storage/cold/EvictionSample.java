@@ -1,18 +1,15 @@
 package io.trivet.storage.cold;
 
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.TableSampler;
 import io.trivet.storage.table.SlotTable;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the table from which an entry leaves memory.
-///
-/// Eviction compares the entries of one table. With large values or little memory most tables have
-/// one entry, and evicting from a random table would ignore recency. So this samples across slots.
+/// Chooses the entry that leaves memory, among those of a [TableSampler].
 ///
 /// Threads: one for each instance. It locks one slot at a time, and waits for none.
-final class EvictionSample {
+final class EvictionSample implements TableSampler.Sample {
   /// The rank of an entry that cannot be evicted.
   static final long PINNED = -1;
 
@@ -31,11 +28,19 @@ final class EvictionSample {
     long rank(SlotTable table, int cell);
   }
 
+  /// An entry as it was when its slot was locked. Its table may have changed or been freed since.
+  record Entry(SlotTable table, int cell, long record) {
+    /// Whether the cell still has the record; under the slot's lock, if the table is present.
+    boolean isInPlace() {
+      return cell < table.cellCount() && table.record(cell) == record;
+    }
+  }
+
   private final Keyspace keyspace;
   private final RandomGenerator random;
   private final int samples;
   private final Ranking ranking;
-  private @Nullable SlotTable chosen;
+  private @Nullable Entry chosen;
   private long chosenRank = PINNED;
   private int candidates;
   private int entries;
@@ -47,26 +52,11 @@ final class EvictionSample {
     this.ranking = ranking;
   }
 
-  /// The table with the best sampled entry, or null. It may have been freed since.
-  @Nullable SlotTable choose() {
-    int first = random.nextInt(Slot.COUNT);
-    for (int i = 0; i < Slot.COUNT && !isComplete(); i++) {
-      SlotTable[] tables = keyspace.tables((first + i) % Slot.COUNT);
-      if (tables.length == 0) {
-        continue;
-      }
-      SlotTable table = tables[tables.length == 1 ? 0 : random.nextInt(tables.length)];
-      if (candidates == 0 && table.used() - table.dirty() > samples / 2) {
-        return table; // it has enough entries to compare
-      }
-      if (table.used() > 0 && tryLock(keyspace, table)) {
-        try {
-          sample(table);
-        } finally {
-          keyspace.locks().unlock(table.slot());
-        }
-      }
-    }
+  /// The best sampled entry, or null.
+  @Nullable Entry choose() {
+    keyspace
+        .sampler(TableSampler.Entries.ALL)
+        .fill(this, samples, random, keyspace.locks()::tryLock);
     return chosen;
   }
 
@@ -84,31 +74,33 @@ final class EvictionSample {
     return false;
   }
 
-  private void sample(SlotTable table) {
+  @Override
+  public void add(SlotTable table, int goal) {
     int first = random.nextInt(table.cellCount());
-    for (int i = 0; i < table.cellCount() && !isComplete(); i++) {
+    for (int i = 0; i < table.cellCount() && seen() < goal; i++) {
       int cell = (first + i) % table.cellCount();
       if (table.record(cell) != 0) {
         long rank = ranking.rank(table, cell);
-        compare(table, rank == PAGED && candidates == 0 ? Long.MAX_VALUE : rank);
+        compare(table, cell, rank == PAGED && candidates == 0 ? Long.MAX_VALUE : rank);
       }
     }
   }
 
-  private void compare(SlotTable table, long rank) {
+  private void compare(SlotTable table, int cell, long rank) {
     entries++;
     if (rank >= 0) {
       candidates++;
     }
     if (rank > chosenRank) {
       chosenRank = rank;
-      chosen = table;
+      chosen = new Entry(table, cell, table.record(cell));
     }
   }
 
-  private boolean isComplete() {
-    return candidates >= samples
-        || entries >= samples * ENTRIES_PER_SAMPLE
-        || chosenRank == Long.MAX_VALUE;
+  @Override
+  public int seen() {
+    return chosenRank == Long.MAX_VALUE
+        ? samples
+        : Math.max(candidates, entries / ENTRIES_PER_SAMPLE);
   }
 }

@@ -252,7 +252,7 @@ public final class Residence {
   }
 
   /// Lets a clean entry go, the one unused for longest among a sample. The sample spans several
-  /// slots if they have few entries ([EvictionSample]).
+  /// slots ([EvictionSample]).
   ///
   /// @param samples entries that are compared
   /// @param inUseBytes up to this size collections may go that are used more often than they could
@@ -271,12 +271,22 @@ public final class Residence {
 
   private long evictSampled(RandomGenerator random, long nowMs, int samples, long inUseBytes) {
     EvictionSample.Ranking ranking = (table, cell) -> sampleRank(table, cell, nowMs, inUseBytes);
-    SlotTable table = new EvictionSample(keyspace, random, samples, ranking).choose();
-    if (table == null || !EvictionSample.tryLock(keyspace, table)) {
+    EvictionSample.Entry entry = new EvictionSample(keyspace, random, samples, ranking).choose();
+    if (entry == null || !EvictionSample.tryLock(keyspace, entry.table())) {
       return 0;
     }
+    SlotTable table = entry.table();
     return evictAndUnlock(
-        table.slot(), _ -> evictFrom(table, random, nowMs, samples, Choice.EVERYTHING, inUseBytes));
+        table.slot(),
+        _ -> {
+          long freed =
+              entry.isInPlace()
+                  ? evictPagesOrEntry(table, entry.cell(), nowMs, Choice.EVERYTHING, inUseBytes)
+                  : 0;
+          return freed > 0
+              ? freed
+              : evictFrom(table, random, nowMs, samples, Choice.EVERYTHING, inUseBytes);
+        });
   }
 
   private long sampleRank(SlotTable table, int cell, long nowMs, long inUseBytes) {
@@ -327,7 +337,7 @@ public final class Residence {
     }
     IntToLongFunction eviction =
         slot -> evictFrom(slot, random, nowMs, samples, choice, inUseBytes);
-    return evictFromAnySlot(random.nextInt(Slot.COUNT), eviction);
+    return evictFromAnySlot(keyspace.usedSlots().random(random), eviction);
   }
 
   /// Skips locked slots, but waits for one of them before it returns 0. A large collection's slot
@@ -335,8 +345,9 @@ public final class Residence {
   /// nothing is clean: it would ask for a checkpoint and a flush after every command.
   private long evictFromAnySlot(int first, IntToLongFunction eviction) {
     int busy = NO_SLOT;
-    for (int i = 0; i < Slot.COUNT; i++) {
-      int slot = (first + i) & Slot.COUNT - 1;
+    int end = first + Slot.COUNT;
+    for (int at = first; at < end; at = keyspace.usedSlots().after(at, end)) {
+      int slot = at % Slot.COUNT;
       if (keyspace.tables(slot).length == 0) {
         continue;
       }

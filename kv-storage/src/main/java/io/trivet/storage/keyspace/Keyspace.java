@@ -22,8 +22,10 @@ import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntPredicate;
@@ -46,6 +48,8 @@ public final class Keyspace {
   /// The first of each slot's tables once more: most keys are found with one step less.
   private final @Nullable SlotTable[] firstTables = new SlotTable[Slot.COUNT];
 
+  private final UsedSlots usedSlots = new UsedSlots();
+  private final Map<TableSampler.Entries, TableSampler> samplers = new ConcurrentHashMap<>();
   private final SlotLocks locks = new SlotLocks();
   private final Databases databases;
   private final NativePages nativePages = new NativePages(this);
@@ -584,6 +588,14 @@ public final class Keyspace {
     return tables[slot];
   }
 
+  public TableSampler sampler(TableSampler.Entries entries) {
+    return samplers.computeIfAbsent(entries, _ -> new TableSampler(this, entries));
+  }
+
+  public UsedSlots usedSlots() {
+    return usedSlots;
+  }
+
   /// The table of a slot and space, or null; under the slot's lock.
   public @Nullable SlotTable tableIfAny(int slot, Space space) {
     SlotTable first = firstTables[slot];
@@ -690,5 +702,6 @@ public final class Keyspace {
     VarHandle.releaseFence(); // a reader without the lock must not see null elements
     tables[slot] = all;
     firstTables[slot] = all.length == 0 ? null : all[0];
+    usedSlots.set(slot, all.length > 0);
   }
 }

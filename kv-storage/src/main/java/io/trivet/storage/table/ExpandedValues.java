@@ -68,6 +68,11 @@ public final class ExpandedValues {
     return value;
   }
 
+  /// Approximate without the slot's lock.
+  public int count() {
+    return values.size() - free.size();
+  }
+
   public boolean isEmpty() {
     return values.size() == free.size();
   }

@@ -2,6 +2,7 @@ package io.trivet.storage.upkeep;
 
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.TableSampler;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.table.ColdString;
 import io.trivet.storage.table.RecordDescriptor;
@@ -19,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds keys in memory that a cache would miss least, so that a transaction can delete them.
 ///
-/// A sample is gathered from a random slot on, over several slots where one has too few keys, so
-/// that keys are compared whatever their number a slot.
+/// A sample spans several slots and databases ([TableSampler]).
 ///
 /// Threads: any; takes the slots' locks itself, one at a time.
 public final class EvictionSource {
@@ -74,10 +74,9 @@ public final class EvictionSource {
   }
 
   private Sample fill(Sample sample) {
-    int first = sample.random.nextInt(Slot.COUNT);
-    gather(sample, first, false);
+    sample.gather(false);
     if (sample.best.isEmpty() && hasCandidates(sample.policy)) {
-      gather(sample, first, true);
+      sample.gather(true);
     }
     return sample;
   }
@@ -87,27 +86,8 @@ public final class EvictionSource {
   @Nullable Victim before(
       long rank, EvictionPolicy policy, int samples, RandomGenerator random, long nowMs) {
     Sample sample = new Sample(policy, samples, 1, random, nowMs, false);
-    gather(sample, random.nextInt(Slot.COUNT), true);
+    sample.gather(true);
     return !sample.best.isEmpty() && sample.best.getFirst().rank > rank ? sample.take() : null;
-  }
-
-  /// @param isExhaustive whether it waits for locks and searches whole tables. With one hash tag,
-  ///   all keys are in one large table, which is locked most of the time
-  private void gather(Sample sample, int first, boolean isExhaustive) {
-    SlotLocks locks = keyspace.locks();
-    for (int i = 0; i < Slot.COUNT && !sample.isComplete(); i++) {
-      int slot = (first + i) & Slot.COUNT - 1;
-      if (keyspace.tables(slot).length > 0
-          && (isExhaustive ? locks.lockUnlessLasting(slot) : locks.tryLock(slot))) {
-        try {
-          for (SlotTable table : keyspace.tables(slot)) {
-            sample.add(table, isExhaustive);
-          }
-        } finally {
-          locks.unlock(slot);
-        }
-      }
-    }
   }
 
   /// Whether memory has a key that the policy may delete. Takes no lock.
@@ -236,10 +216,11 @@ public final class EvictionSource {
     }
   }
 
-  private record Candidate(long rank, Victim victim) {}
+  /// @param record only to recognize a key that is sampled twice
+  private record Candidate(long rank, long record, Victim victim) {}
 
   /// The keys compared so far, of which the best are kept.
-  private final class Sample {
+  private final class Sample implements TableSampler.Sample {
     private final EvictionPolicy policy;
     private final int samples;
     private final int size;
@@ -259,6 +240,7 @@ public final class EvictionSource {
     private int seen;
     private int victims;
     private int taken;
+    private boolean isExhaustive;
 
     Sample(
         EvictionPolicy policy,
@@ -286,17 +268,34 @@ public final class EvictionSource {
       return hasNext ? best.get(taken++).victim : null;
     }
 
-    boolean isComplete() {
-      return seen >= size;
+    /// @param isExhaustive whether it waits for locks and searches whole tables. With one hash tag,
+    ///   all keys are in one large table, which is locked most of the time
+    void gather(boolean isExhaustive) {
+      this.isExhaustive = isExhaustive;
+      SlotLocks locks = keyspace.locks();
+      keyspace
+          .sampler(entries())
+          .fill(this, size, random, isExhaustive ? locks::lockUnlessLasting : locks::tryLock);
     }
 
-    /// Compares keys of a table, whose slot is locked.
-    void add(SlotTable table, boolean isExhaustive) {
-      boolean hasNone =
-          (policy.sparesLasting() ? table.expiringKeys() == 0 : table.used() == table.tombstones())
-              || (onlyCollections && table.expanded().isEmpty());
-      int database = hasNone ? -1 : table.space().database();
-      if (database < 0) {
+    private TableSampler.Entries entries() {
+      if (onlyCollections) {
+        return TableSampler.Entries.COLLECTIONS;
+      }
+      return policy.sparesLasting()
+          ? TableSampler.Entries.EXPIRING_KEYS
+          : TableSampler.Entries.KEYS;
+    }
+
+    @Override
+    public int seen() {
+      return seen;
+    }
+
+    @Override
+    public void add(SlotTable table, int goal) {
+      int database = table.space().database();
+      if (database < 0 || (policy.sparesLasting() && table.expiringKeys() == 0)) {
         return;
       }
       int first = random.nextInt(table.cellCount());
@@ -304,9 +303,9 @@ public final class EvictionSource {
           onlyCollections || isExhaustive
               ? table.cellCount()
               : Math.min(CELLS_AT_ONCE, table.cellCount());
-      for (int i = 0; i < cells && !isComplete(); ) {
+      for (int i = 0; i < cells && seen < goal; ) {
         int count = 0;
-        for (; i < cells && count < Math.min(records.length, size - seen); i++) {
+        for (; i < cells && count < Math.min(records.length, goal - seen); i++) {
           int cell = (first + i) % table.cellCount();
           records[count] = table.isTombstone(cell) ? 0 : table.record(cell);
           count += Long.signum(records[count]);
@@ -327,13 +326,22 @@ public final class EvictionSource {
       while (at > 0 && best.get(at - 1).rank < rank) {
         at--;
       }
-      if (at < victims) {
-        best.add(at, new Candidate(rank, victim(table, database, record)));
+      if (at < victims && !isAmongBest(record, at)) {
+        best.add(at, new Candidate(rank, record, victim(table, database, record)));
         victims = RecordDescriptor.keyLength(record) > MAX_POOLED_KEY_BYTES ? 1 : victims;
         while (best.size() > victims) {
           best.removeLast();
         }
       }
+    }
+
+    private boolean isAmongBest(long record, int end) {
+      for (int i = 0; i < end; i++) {
+        if (best.get(i).record == record) {
+          return true;
+        }
+      }
+      return false;
     }
 
     private long rank(long record) {
