@@ -11,6 +11,7 @@ import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdKeys;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
 
   private record Table(int space, int slot) {}
 
-  private record Load(List<ColdKey> keys, ColdLoader.Completion completion) {}
+  private record Load(List<ColdKey> keys, long maxBytes, ColdLoader.Completion completion) {}
 
   private final Residence residence;
   private final SimPages pages;
@@ -131,7 +132,7 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
 
   @Override
   public boolean load(List<ColdKey> keys, long maxBytes, ColdLoader.Completion completion) {
-    Load load = new Load(keys, completion);
+    Load load = new Load(keys, maxBytes, completion);
     synchronized (this) {
       if (isHeld) {
         return held.isEmpty() && held.add(load);
@@ -147,6 +148,7 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
     finish(
         new Load(
             List.of(key),
+            Long.MAX_VALUE,
             failure -> {
               if (failure != null) {
                 throw new UncheckedIOException(failure);
@@ -172,7 +174,14 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
   private void finish(Load load) {
     loads.incrementAndGet();
     onLoad.run();
+    long bytes = 0;
+    long largestBytes = 0;
     for (ColdKey key : load.keys) {
+      if (bytes - largestBytes > load.maxBytes) {
+        afterLoad.run();
+        load.completion.done(new IOException(MemoryFullException.overLimit(bytes)));
+        return;
+      }
       if (damaged.contains(key.key())) {
         load.completion.done(new IOException("/data/000012.sst is damaged"));
         return;
@@ -184,6 +193,9 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
       Bytes value = strings.get(new Place(key.space(), key.key()));
       residence.install(
           key, value == null ? null : new ColdEntry(0, RecordKind.STRING_RAW, 0, value, null), 0);
+      int valueBytes = value == null ? 0 : value.length();
+      bytes += valueBytes;
+      largestBytes = Math.max(largestBytes, valueBytes);
     }
     afterLoad.run();
     load.completion.done(null);

@@ -19,6 +19,7 @@ import io.trivet.server.script.LongRun;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.OwnedTxn;
@@ -39,6 +40,9 @@ final class BranchTask {
   /// After a longer wait, the times that the attempt has read on any shard are too old.
   private static final long STALE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /// The limit of a load for work that [expects small values][Work#expectsSmallValues].
+  private static final long SMALL_VALUES_BYTES = 128 << 10;
+
   /// A sequence of transactions. One that throws has had no effect, and is repeated.
   interface Work {
     /// Whether no transaction is left.
@@ -55,6 +59,16 @@ final class BranchTask {
 
     /// Makes the next ones smaller if this miss names too many values; returns whether it did.
     default boolean divideFor(ColdMissException miss) {
+      return false;
+    }
+
+    /// Whether the next one has so many commands that their cold values must be small.
+    default boolean expectsSmallValues() {
+      return false;
+    }
+
+    /// Makes the next ones smaller, because they are not; returns whether it did.
+    default boolean divideForLargeValues() {
       return false;
     }
 
@@ -245,6 +259,9 @@ final class BranchTask {
   private void startLoad(ColdMissException miss) {
     long limitBytes = ChunkLimits.memoryBytes(branches.server);
     long maxBytes = work.isDivisible() ? limitBytes / 2 : ColdLoader.maxBytes(branches.server);
+    if (work.expectsSmallValues()) {
+      maxBytes = Math.min(maxBytes, SMALL_VALUES_BYTES);
+    }
     branches.services.coldLoader().load(miss.keys(), maxBytes, this::waited);
   }
 
@@ -252,12 +269,17 @@ final class BranchTask {
     branches.onLoop(() -> {
       if (failure == null) {
         start();
-      } else if (afterCancel == null && work.divide()) {
+      } else if (afterCancel == null && divideAfter(failure)) {
         startDivided();
       } else if (afterCancel == null) {
         refuse(KeyspaceBranches.rejected(ErrorReplies.coldRead(failure).reply()));
       }
     });
+  }
+
+  private boolean divideAfter(IOException failure) {
+    return (failure.getCause() instanceof MemoryFullException && work.divideForLargeValues())
+        || work.divide();
   }
 
   private void startDivided() {

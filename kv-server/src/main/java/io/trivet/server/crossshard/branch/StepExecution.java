@@ -45,8 +45,11 @@ final class StepExecution implements BranchTask.Work {
 
   private static final int LOOP_TRANSACTIONS = 256;
 
-  /// Commands with more cold values run in groups of [#COLD_RUNS], which keep less in memory.
+  /// Commands with more cold values run in groups, which keep less in memory.
   private static final int MAX_COLD_VALUES = 64;
+
+  /// The size of a group until its values turn out to be large, paged or more than its commands.
+  private static final int SMALL_VALUE_RUNS = 256;
 
   private static final int COLD_RUNS = 16;
 
@@ -138,9 +141,30 @@ final class StepExecution implements BranchTask.Work {
 
   @Override
   public boolean divideFor(ColdMissException miss) {
-    return miss.keys().stream().filter(ColdKey::withValue).map(ColdKey::key).distinct().count()
-            > MAX_COLD_VALUES
-        && limitRuns(COLD_RUNS);
+    long values =
+        miss.keys().stream().filter(ColdKey::withValue).map(ColdKey::key).distinct().count();
+    if (values > MAX_COLD_VALUES && maxRuns > SMALL_VALUE_RUNS) {
+      if (limitRuns(SMALL_VALUE_RUNS)) {
+        return true;
+      }
+      maxRuns = SMALL_VALUE_RUNS;
+    }
+    return expectsSmallValues()
+        && (values > SMALL_VALUE_RUNS
+            || miss.keys().stream().anyMatch(key -> !key.blocks().isEmpty()))
+        && divideForLargeValues();
+  }
+
+  @Override
+  public boolean expectsSmallValues() {
+    return maxRuns == SMALL_VALUE_RUNS
+        && unadopted.isEmpty()
+        && consecutiveRuns().size() > COLD_RUNS;
+  }
+
+  @Override
+  public boolean divideForLargeValues() {
+    return limitRuns(COLD_RUNS);
   }
 
   @Override

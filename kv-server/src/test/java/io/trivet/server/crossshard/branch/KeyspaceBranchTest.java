@@ -39,6 +39,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Reservations, steps and the finish of a branch on a real keyspace (ADR 0094).
 final class KeyspaceBranchTest {
@@ -425,6 +427,19 @@ final class KeyspaceBranchTest {
 
     assertThat(last).isEqualTo(Reply.integer(2));
     assertThat(node.disk().loads()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 4", "1000, 64"})
+  void smallColdValuesAreLoadedInLargerGroups(int valueBytes, int maxLoads) {
+    List<String> keys = numbered("cold", 1_000);
+    keys.forEach(key -> node.disk().put(0, key, "v".repeat(valueBytes)));
+    BranchDriver reader = open().hold(new Claim.Shard(false));
+
+    Reply last = reader.run(keys.stream().map(key -> "STRLEN " + key).toArray(String[]::new));
+
+    assertThat(last).isEqualTo(Reply.integer(valueBytes));
+    assertThat(node.disk().loads()).isBetween(maxLoads * 3 / 4, maxLoads);
   }
 
   @Test
