@@ -13,10 +13,6 @@ final class EvictionSample implements TableSampler.Sample {
   /// The rank of an entry that cannot be evicted.
   static final long PINNED = -1;
 
-  /// The rank of a collection that is evicted page by page. Its last access says nothing about most
-  /// of its pages, so it is chosen if it is the first candidate, and otherwise ignored.
-  static final long PAGED = -2;
-
   private static final int MAX_SAMPLES = 64;
 
   /// Bounds the search when most entries are dirty.
@@ -25,7 +21,9 @@ final class EvictionSample implements TableSampler.Sample {
   /// The order of eviction.
   interface Ranking {
     /// The highest is evicted first. The cell is occupied, and its slot is locked.
-    long rank(SlotTable table, int cell);
+    ///
+    /// @param isFirst whether the sample has no candidate yet
+    long rank(SlotTable table, int cell, boolean isFirst);
   }
 
   /// An entry as it was when its slot was locked. Its table may have changed or been freed since.
@@ -80,8 +78,7 @@ final class EvictionSample implements TableSampler.Sample {
     for (int i = 0; i < table.cellCount() && seen() < goal; i++) {
       int cell = (first + i) % table.cellCount();
       if (table.record(cell) != 0) {
-        long rank = ranking.rank(table, cell);
-        compare(table, cell, rank == PAGED && candidates == 0 ? Long.MAX_VALUE : rank);
+        compare(table, cell, ranking.rank(table, cell, candidates == 0));
       }
     }
   }

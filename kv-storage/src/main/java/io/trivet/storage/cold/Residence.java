@@ -270,7 +270,8 @@ public final class Residence {
   }
 
   private long evictSampled(RandomGenerator random, long nowMs, int samples, long inUseBytes) {
-    EvictionSample.Ranking ranking = (table, cell) -> sampleRank(table, cell, nowMs, inUseBytes);
+    EvictionSample.Ranking ranking =
+        (table, cell, isFirst) -> sampleRank(table, cell, isFirst, nowMs, inUseBytes);
     EvictionSample.Entry entry = new EvictionSample(keyspace, random, samples, ranking).choose();
     if (entry == null || !EvictionSample.tryLock(keyspace, entry.table())) {
       return 0;
@@ -289,11 +290,13 @@ public final class Residence {
         });
   }
 
-  private long sampleRank(SlotTable table, int cell, long nowMs, long inUseBytes) {
+  /// A collection that is evicted page by page also wins as the first candidate: a recent access
+  /// says nothing about most of its pages.
+  private long sampleRank(SlotTable table, int cell, boolean isFirst, long nowMs, long inUseBytes) {
     long record = table.record(cell);
     boolean canCool = blocks.canCool(table, record);
-    if (canCool && !blocks.isSmall(table, record)) {
-      return EvictionSample.PAGED;
+    if (isFirst && canCool && !blocks.isSmall(table, record)) {
+      return Long.MAX_VALUE;
     }
     return canCool || mayGoWhole(table, cell, nowMs, Choice.EVERYTHING, inUseBytes)
         ? rank(record, nowMs)

@@ -2,7 +2,6 @@ package io.trivet.storage.keyspace;
 
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.table.SlotTable;
-import io.trivet.storage.table.Space;
 import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
@@ -33,7 +32,7 @@ public final class TableSampler {
 
     @Override
     public int applyAsInt(SlotTable table) {
-      if (this != ALL && table.space().database() == Space.NONE) {
+      if (this != ALL && table.space().database() < 0) {
         return 0;
       }
       return switch (this) {
@@ -77,7 +76,7 @@ public final class TableSampler {
       int goal = sample.seen() + Math.min(partSize, size - sample.seen());
       int first = current.draw(random);
       if (!offer(first, sample, goal, random, lock)) {
-        first = keyspace.usedSlots().random(random); // spares the neighbours of a busy slot
+        first = keyspace.usedSlots().random(random); // or its neighbours would take its share
         var _ = offer(first, sample, goal, random, lock);
       }
       int end = first + Slot.COUNT;
@@ -100,13 +99,10 @@ public final class TableSampler {
     return current;
   }
 
-  /// Returns false if the slot has entries but could not be locked.
+  /// Returns false if the slot has no entries or could not be locked.
   private boolean offer(
       int slot, Sample sample, int goal, RandomGenerator random, IntPredicate lock) {
-    if (weight(keyspace.tables(slot)) <= 0) {
-      return true;
-    }
-    if (!lock.test(slot)) {
+    if (weight(keyspace.tables(slot)) <= 0 || !lock.test(slot)) {
       return false;
     }
     try {

@@ -59,19 +59,35 @@ final class EvictionSampleTest {
   void aBusyStreamLosesOldBlocksWhileIdleKeysRemain() throws IOException {
     fill(0, "key", 100);
     node.clock.advanceMs(IDLE_MS);
-    Bytes stream = Bytes.utf8("stream");
-    for (int i = 1; i <= 100; i++) {
-      StreamEntry entry =
-          new StreamEntry(new StreamId(i, 0), List.of(stream, Bytes.of(new byte[10_000])));
-      node.change("stream", txn -> txn.edit(CollectionType.STREAM, stream).append(entry));
-      node.commit();
-    }
-    node.checkpoint();
+    fillStream("stream");
     long before = node.recovery.keyspace().heapBytes();
 
     evict(80);
 
     assertThat(node.recovery.keyspace().heapBytes()).isLessThan(before);
+  }
+
+  @Test
+  void anIdleStreamLosesBlocksBeforeKeysInUse() throws IOException {
+    fillStream("{tag}stream");
+    node.clock.advanceMs(IDLE_MS);
+    fill(0, "{tag}", 15);
+    long before = node.recovery.keyspace().heapBytes();
+
+    evict(1);
+
+    assertThat(node.recovery.keyspace().heapBytes()).isLessThan(before);
+  }
+
+  private void fillStream(String name) throws IOException {
+    Bytes stream = Bytes.utf8(name);
+    for (int i = 1; i <= 100; i++) {
+      StreamEntry entry =
+          new StreamEntry(new StreamId(i, 0), List.of(stream, Bytes.of(new byte[10_000])));
+      node.change(name, txn -> txn.edit(CollectionType.STREAM, stream).append(entry));
+      node.commit();
+    }
+    node.checkpoint();
   }
 
   private void fill(int database, String prefix, int keys) throws IOException {

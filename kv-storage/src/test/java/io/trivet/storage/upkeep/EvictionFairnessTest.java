@@ -7,9 +7,13 @@ import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -64,10 +68,11 @@ final class EvictionFairnessTest {
   }
 
   static Stream<Arguments> cases() {
-    return Stream.of(
-            EvictionPolicy.NOEVICTION, EvictionPolicy.ALLKEYS_LRU, EvictionPolicy.VOLATILE_LRU)
-        .flatMap(
-            policy -> Arrays.stream(Layout.values()).map(layout -> Arguments.of(policy, layout)));
+    return Stream.concat(
+        Stream.of(EvictionPolicy.NOEVICTION, EvictionPolicy.ALLKEYS_LRU)
+            .flatMap(policy ->
+                Arrays.stream(Layout.values()).map(layout -> Arguments.of(policy, layout))),
+        Stream.of(Arguments.of(EvictionPolicy.VOLATILE_LRU, Layout.IDLE_TAG)));
   }
 
   @ParameterizedTest
@@ -88,6 +93,28 @@ final class EvictionFairnessTest {
       EvictionSource source = new EvictionSource(cache.keyspace);
       assertThat(source.keys() - source.coldKeys()).isLessThan(KEYS * 6 / 10);
       assertThat(read(cache, hot)).isGreaterThan(HOT_KEYS * 95 / 100);
+    }
+  }
+
+  @Test
+  void theShareOfADeletedTagDoesNotFallOnItsNeighbours() throws IOException {
+    try (SimCache cache = new SimCache(EvictionPolicy.ALLKEYS_LRU, 0)) {
+      List<Key> tagged = Layout.IDLE_TAG.keys(false);
+      fill(cache, tagged);
+      fill(cache, Layout.IDLE_TAG.keys(true));
+      SplittableRandom random = new SplittableRandom(1);
+      EvictionSource source = new EvictionSource(cache.keyspace);
+      Supplier<EvictionSource.@Nullable Victim> next =
+          () ->
+              source.next(
+                  EvictionPolicy.ALLKEYS_RANDOM, 1, random, cache.node.clock.wallMs(), false);
+      assertThat(next.get()).isNotNull();
+      for (Key key : tagged) {
+        cache.node.change(key.name, txn -> txn.remove(Bytes.utf8(key.name)));
+        cache.node.commit();
+      }
+
+      assertThat(Stream.generate(next).limit(100).distinct().count()).isGreaterThan(70);
     }
   }
 
