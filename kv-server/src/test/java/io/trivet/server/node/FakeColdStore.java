@@ -56,15 +56,14 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
     keyspace.coldKeys(this);
   }
 
-  /// Puts a string on disk, in a database that has never been flushed.
+  /// Puts a string on disk, in a database that has never been flushed. Its slot leaves memory.
   public void put(int database, String key, String value) {
     Bytes name = Bytes.utf8(key);
     strings.put(new Place(database, name), Bytes.utf8(value));
     Table table = new Table(database, Slot.of(name.array()));
-    if (!tables.containsKey(table)) {
-      residence.restoreTable(table.space, table.slot, new StoredKeys(1, 0), 0);
-    }
-    tables.computeIfAbsent(table, _ -> new ArrayList<>()).add(name);
+    List<Bytes> keys = tables.computeIfAbsent(table, _ -> new ArrayList<>());
+    keys.add(name);
+    residence.discardTable(table.space, table.slot, new StoredKeys(keys.size(), 0));
   }
 
   /// The pages on disk.

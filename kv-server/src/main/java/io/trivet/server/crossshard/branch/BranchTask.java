@@ -19,8 +19,8 @@ import io.trivet.server.script.LongRun;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
-import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.store.TierException;
 import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
@@ -209,7 +209,7 @@ final class BranchTask {
     policy = policy.after(abort, isLasting);
     CommandError refusal = policy.refusal();
     if (refusal != null) {
-      if (work.divide()) { // the changes of its earlier commands may be what fills memory
+      if (divide()) { // the changes of its earlier commands may be what fills memory
         startDivided();
       } else if (abort instanceof Abort.Cold) { // home may run the command in chunks
         refuse(KeyspaceBranches.rejected(ErrorText.OVER_MEMORY_LIMIT));
@@ -269,7 +269,8 @@ final class BranchTask {
     branches.onLoop(() -> {
       if (failure == null) {
         start();
-      } else if (afterCancel == null && divideAfter(failure)) {
+      } else if (afterCancel == null
+          && (failure instanceof TierException ? work.divide() : divide())) {
         startDivided();
       } else if (afterCancel == null) {
         refuse(KeyspaceBranches.rejected(ErrorReplies.coldRead(failure).reply()));
@@ -277,9 +278,9 @@ final class BranchTask {
     });
   }
 
-  private boolean divideAfter(IOException failure) {
-    return (failure.getCause() instanceof MemoryFullException && work.divideForLargeValues())
-        || work.divide();
+  /// Stepwise, unlike for an outage of the object store, which every attempt would wait for.
+  private boolean divide() {
+    return work.expectsSmallValues() ? work.divideForLargeValues() : work.divide();
   }
 
   private void startDivided() {

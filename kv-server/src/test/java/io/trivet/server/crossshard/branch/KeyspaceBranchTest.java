@@ -436,9 +436,9 @@ final class KeyspaceBranchTest {
     keys.forEach(key -> node.disk().put(0, key, "v".repeat(valueBytes)));
     BranchDriver reader = open().hold(new Claim.Shard(false));
 
-    Reply last = reader.run(keys.stream().map(key -> "STRLEN " + key).toArray(String[]::new));
+    Reply last = reader.run(keys.stream().map(key -> "GET " + key).toArray(String[]::new));
 
-    assertThat(last).isEqualTo(Reply.integer(valueBytes));
+    assertThat(last).isEqualTo(Reply.bulk(Bytes.utf8("v".repeat(valueBytes))));
     assertThat(node.disk().loads()).isBetween(maxLoads * 3 / 4, maxLoads);
   }
 
