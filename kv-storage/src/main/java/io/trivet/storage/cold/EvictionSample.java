@@ -2,6 +2,7 @@ package io.trivet.storage.cold;
 
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.TableSampler;
+import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,9 @@ final class EvictionSample implements TableSampler.Sample {
 
   /// Bounds the search when most entries are dirty.
   private static final int ENTRIES_PER_SAMPLE = 4;
+
+  /// Records whose cache misses overlap.
+  private static final int RECORDS_AT_ONCE = 16;
 
   /// The order of eviction.
   interface Ranking {
@@ -38,6 +42,13 @@ final class EvictionSample implements TableSampler.Sample {
   private final RandomGenerator random;
   private final int samples;
   private final Ranking ranking;
+  private final int[] cells = new int[RECORDS_AT_ONCE];
+  private final long[] records = new long[RECORDS_AT_ONCE];
+
+  /// Keeps the compiler from removing the reads that prefetch records.
+  @SuppressWarnings("UnusedVariable")
+  private int touched;
+
   private @Nullable Entry chosen;
   private long chosenRank = PINNED;
   private int candidates;
@@ -74,11 +85,20 @@ final class EvictionSample implements TableSampler.Sample {
 
   @Override
   public void add(SlotTable table, int goal) {
-    int first = random.nextInt(table.cellCount());
-    for (int i = 0; i < table.cellCount() && seen() < goal; i++) {
-      int cell = (first + i) % table.cellCount();
-      if (table.record(cell) != 0) {
-        compare(table, cell, ranking.rank(table, cell, candidates == 0));
+    int cellCount = table.cellCount();
+    int cell = random.nextInt(cellCount);
+    for (int left = cellCount; left > 0 && seen() < goal; ) {
+      int wanted = Math.min(records.length, goal - seen());
+      int count = 0;
+      for (; left > 0 && count < wanted; left--) {
+        cells[count] = cell;
+        records[count] = table.record(cell);
+        count += Long.signum(records[count]);
+        cell = cell + 1 == cellCount ? 0 : cell + 1;
+      }
+      touched = RecordDescriptor.touchHeaders(records, count);
+      for (int i = 0; i < count && seen() < goal; i++) {
+        compare(table, cells[i], ranking.rank(table, cells[i], candidates == 0));
       }
     }
   }

@@ -91,6 +91,9 @@ final class SlotWeights {
 
   /// Requires a positive total.
   int draw(RandomGenerator random) {
+    if (isEven) {
+      return slots[random.nextInt(slots.length)]; // the search below has several cache misses
+    }
     int index = Arrays.binarySearch(sums, 1 + random.nextLong(total()));
     return slots[index >= 0 ? index : -index - 1];
   }

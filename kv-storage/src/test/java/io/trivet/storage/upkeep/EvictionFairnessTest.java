@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -115,6 +117,26 @@ final class EvictionFairnessTest {
       }
 
       assertThat(Stream.generate(next).limit(100).distinct().count()).isGreaterThan(70);
+    }
+  }
+
+  @Test
+  void aPoolGivesNoKeyTwiceWhenThePartsOfItsSampleOverlap() throws IOException {
+    try (SimCache cache = new SimCache(EvictionPolicy.ALLKEYS_LRU, 0)) {
+      fill(cache, Layout.IDLE_TAG.keys(false));
+      EvictionSource.Pool pool =
+          new EvictionSource(cache.keyspace)
+              .pool(new SplittableRandom(1), cache.node.clock.wallMs());
+
+      List<Bytes> victims = new ArrayList<>();
+      while (victims.size() < KEYS * 2 / 3) {
+        Bytes key = Objects.requireNonNull(pool.next(EvictionPolicy.ALLKEYS_LRU, 16)).key();
+        victims.add(key);
+        cache.node.change(key.toString(), txn -> txn.remove(key));
+        cache.node.commit();
+      }
+
+      assertThat(victims).doesNotHaveDuplicates();
     }
   }
 
