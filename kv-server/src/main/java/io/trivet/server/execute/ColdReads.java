@@ -14,7 +14,7 @@ import java.util.Set;
 /// Threads: one at a time.
 public final class ColdReads {
 
-  /// A key that was read may be missed once more by chance, but not this often.
+  /// A key that was read may be missed once more by chance, but not this often before [#end].
   private static final int MOST_RETURNS = 16;
 
   /// A command on single elements misses once for each level of the trees that it descends. One
@@ -89,5 +89,6 @@ public final class ColdReads {
   public void end() {
     reads.forEach(residence::release);
     reads.clear();
+    returns = 0;
   }
 }

@@ -443,6 +443,37 @@ final class KeyspaceBranchTest {
   }
 
   @Test
+  void aKeyThatIsMissedTwiceInEveryGroupDoesNotFailTheStep() {
+    int groups = 20;
+    List<String> keys = numbered("cold", groups * 256);
+    keys.forEach(key -> node.disk().put(0, key, "v"));
+    node.disk()
+        .afterLoading(() -> {
+          int loads = node.disk().loads();
+          if (loads % 2 == 1) {
+            node.disk().forget(keys.get(loads / 2 * 256));
+          }
+        });
+    BranchDriver reader = open().hold(new Claim.Shard(false));
+
+    Reply last = reader.run(keys.stream().map(key -> "GET " + key).toArray(String[]::new));
+
+    assertThat(last).isEqualTo(Reply.bulk(Bytes.utf8("v")));
+    assertThat(node.disk().loads()).isEqualTo(2 * groups);
+  }
+
+  @Test
+  void aKeyThatNeverStaysFailsTheStep() {
+    node.disk().put(0, "cold", "v");
+    node.disk().afterLoading(() -> node.disk().forget("cold"));
+    BranchDriver reader = open().hold(new Claim.Shard(false));
+
+    assertThat(reader.attempt(reader.step(Caller.PLAIN, "GET cold")))
+        .isEqualTo(KeyspaceBranches.rejected(ErrorText.COLD_KEYS_DO_NOT_STAY));
+    assertThat(node.disk().loads()).isEqualTo(16);
+  }
+
+  @Test
   void anUnreadableKeyRefusesTheBranchAndAReleaseEndsALoad() {
     node.disk().put(0, "damaged", "1");
     node.disk().damage("damaged");
