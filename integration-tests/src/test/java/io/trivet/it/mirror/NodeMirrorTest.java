@@ -251,6 +251,9 @@ final class NodeMirrorTest {
     link.create().awaitState("following").stop();
     overflowWal();
     link.kv("verify").success();
+    link.await(
+        "the release of verify's checkpoint copy, which also keeps the WAL",
+        () -> a.ask("INFO persistence").contains("trivet_backup_in_progress:0"));
     a.run("CONFIG SET mirror-keep-size 1mb");
     overflowWal();
     assertThat(Tool.mirror("status", a.address()).failure()).contains("mirror-keep-size");
