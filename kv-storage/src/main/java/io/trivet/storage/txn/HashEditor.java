@@ -129,7 +129,10 @@ public final class HashEditor {
     EffectWriter effects = txn.effects();
     long mark = effects.mark();
     effects.member(EffectType.HASH_REMOVE, entry, field);
-    keep(field);
+    // The pages of an unchanged hash can be evicted, and an undo cannot read them.
+    if (txn.changes().mustFollow(entry) && value.has(field)) {
+      keep(field);
+    }
     boolean isRemoved = removeUnrecorded(field);
     if (!isRemoved) {
       effects.takeBack(mark, entry);

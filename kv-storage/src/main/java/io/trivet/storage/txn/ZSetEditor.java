@@ -36,7 +36,7 @@ public final class ZSetEditor {
     EffectWriter effects = txn.effects();
     long mark = effects.mark();
     effects.zsetPut(entry, score, member);
-    keep(member);
+    keep(member, score);
     PutOutcome outcome = putUnrecorded(member, score);
     if (outcome == PutOutcome.SAME) {
       effects.takeBack(mark, entry);
@@ -55,7 +55,7 @@ public final class ZSetEditor {
     EffectWriter effects = txn.effects();
     long mark = effects.mark();
     effects.member(EffectType.ZSET_REMOVE, entry, member);
-    keep(member);
+    keep(member, Double.NaN);
     boolean isRemoved = removeUnrecorded(member);
     if (!isRemoved) {
       effects.takeBack(mark, entry);
@@ -79,10 +79,16 @@ public final class ZSetEditor {
     return isRemoved;
   }
 
-  /// Notes the score of a member, for an undo.
-  private void keep(Bytes member) {
+  /// Notes the score of a member for an undo, if it will change: the pages of an unchanged
+  /// collection can be evicted, and an undo cannot read them.
+  ///
+  /// @param score the new one; NaN for a removal
+  private void keep(Bytes member, double score) {
     if (txn.changes().mustFollow(entry)) {
       double former = value.scoreOr(member, Double.NaN);
+      if (former == score || (Double.isNaN(former) && Double.isNaN(score))) {
+        return;
+      }
       txn.undoLog()
           .add(
               member.length(),

@@ -41,6 +41,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Collections of which some pages are only in the store. Nothing is read ahead here, so a page
 /// that a command or a replay fails to name is missing when it is used. `-Dtrivet.seeds=N` tries
@@ -89,6 +91,43 @@ final class ColdPagesTest {
     }
     assertThat(rolledBackMisses).isGreaterThan(100);
     pages.assertMetAll();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"HDEL", "ZREM", "ZADD", "SREM", "SADD"})
+  void aRollbackNeedsNoPageForACommandThatChangedNothing(String command) throws IOException {
+    Bytes present = element(0, 100);
+    configure();
+    for (int i = 0; i < 2_000; i++) {
+      Bytes member = element(i, 100);
+      attempt(txn -> {
+        switch (command.charAt(0)) {
+          case 'H' -> txn.edit(CollectionType.HASH, KEY).put(member, KEY);
+          case 'Z' -> txn.edit(CollectionType.ZSET, KEY).put(member, 1);
+          default -> txn.edit(CollectionType.SET, KEY).add(member);
+        }
+      });
+      node.commit();
+    }
+    node.checkpoint();
+    restart(0);
+    attempt(txn -> assertThat(txn.collection(KEY)).isNotNull());
+    keyspace().room((_, _) -> false);
+
+    Consumer<OwnedTxn> work =
+        txn -> {
+          switch (command) {
+            case "HDEL" -> txn.edit(CollectionType.HASH, KEY).remove(OTHER);
+            case "ZREM" -> txn.edit(CollectionType.ZSET, KEY).remove(OTHER);
+            case "ZADD" -> txn.edit(CollectionType.ZSET, KEY).put(present, 1);
+            case "SREM" -> txn.edit(CollectionType.SET, KEY).remove(OTHER);
+            default -> txn.edit(CollectionType.SET, KEY).add(present);
+          }
+          Object before = KeyspaceCheck.plain(txn.collection(KEY)); // evicts what it has read
+          txn.takeBack();
+          assertThat(KeyspaceCheck.plain(txn.collection(KEY))).isEqualTo(before);
+        };
+    node.attempt(KEY, OTHER, work, true);
   }
 
   @Test
