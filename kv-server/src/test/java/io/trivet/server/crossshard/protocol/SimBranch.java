@@ -88,8 +88,21 @@ final class SimBranch implements LocalBranch {
   }
 
   private boolean isUnchanged(Watch watch) {
+    ByteBuffer state = SimKeys.unpack(watch.state());
+    long size = state.getLong();
     return cluster.has(TransactionPlant.WATCHES_ARE_NOT_CHECKED)
-        || SimKeys.unpack(watch.state()).getLong() == read(SimKeys.number(watch.key())).size();
+        || (size == read(SimKeys.number(watch.key())).size()
+            && isComparable(watch.epoch(), (int) state.getLong()));
+  }
+
+  /// As a real keyspace decides it (ADR 0145): the watch may have seen a write that was lost.
+  private boolean isComparable(int epoch, int sequence) {
+    List<SimFrame> frames = primary.log.frames;
+    return epoch == primary.epoch
+        || (epoch < primary.epoch
+            && cluster.settings.policy() != SimLog.Policy.ASYNCHRONOUS
+            && sequence <= frames.size()
+            && (sequence == 0 || frames.get(sequence - 1).epoch() <= epoch));
   }
 
   private void soon(Runnable task) {

@@ -42,6 +42,9 @@ final class SimRequest implements CrossShardRequest {
   private final Consumer<SimRequest> done;
   private boolean isAttemptOpen;
 
+  /// Of the last write that a single read has seen.
+  private long readSequence;
+
   private SimRequest(SimPrimary home, SimProgram program, Consumer<SimRequest> done) {
     this.cluster = home.cluster;
     this.number = cluster.requests.size();
@@ -93,7 +96,8 @@ final class SimRequest implements CrossShardRequest {
       TransactionFrame frame = new TransactionFrame(branch, null, List.of(), List.of());
       home.log.append(frame, end -> answerSingle(branch, end));
     } else {
-      answerSingle(branch, branch.readSequence());
+      readSequence = branch.readSequence();
+      answerSingle(branch, readSequence);
     }
   }
 
@@ -232,8 +236,8 @@ final class SimRequest implements CrossShardRequest {
   /// failover loses a write.
   Watch watch() {
     SimOperation read = operations.getFirst();
-    return new Watch(
-        0, SimKeys.name(read.key()), home.epoch, SimKeys.pack(List.of((long) read.seen().size())));
+    Bytes state = SimKeys.pack(List.of((long) read.seen().size(), readSequence));
+    return new Watch(0, SimKeys.name(read.key()), home.epoch, state);
   }
 
   @Override
