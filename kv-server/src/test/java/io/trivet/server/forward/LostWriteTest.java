@@ -380,6 +380,7 @@ final class LostWriteTest {
     failOver(replicate());
     Runnable answer = handshake.get();
     client.endOutput();
+    assertThat(clients.get(1).ask("PING")).isEqualTo("PONG"); // tasks alone need not poll sockets
     for (int turn = 0; turn < 3; turn++) { // read the end, recall the wait, bind the connection
       successor.listener().passLoops().join();
     }
