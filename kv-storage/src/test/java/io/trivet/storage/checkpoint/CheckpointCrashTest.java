@@ -96,11 +96,11 @@ class CheckpointCrashTest {
   /// As with a `maxmemory` so small that nearly every access reads the store.
   @Test
   void aCrashLosesNothingWhenNothingStaysInMemory() throws IOException {
-    long seed = 0;
-    for (int run = 0; run < SEEDS; run++) {
-      Fixture whole = starvedLifeWithPages(seed + 1);
-      seed = whole.seed;
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      Fixture whole = Fixture.starved(seed);
+      whole.live();
       assertThat(whole.coldShare).as("share of steps that read the store").isGreaterThan(0.8);
+      assertThat(whole.pageReads).as("pages read").isGreaterThan(100);
 
       for (long call = (seed + TestSeeds.rotation()) % STARVED_STRIDE;
           call < whole.store.calls();
@@ -120,18 +120,6 @@ class CheckpointCrashTest {
         life.liveAndSurvive(call, "%s at call %d of the disk".formatted(fault, call));
       }
     }
-  }
-
-  /// About one life in ten reads few pages, and any change of eviction moves it to another seed.
-  private static Fixture starvedLifeWithPages(long firstSeed) throws IOException {
-    for (long seed = firstSeed; seed < firstSeed + 3; seed++) {
-      Fixture whole = Fixture.starved(seed);
-      whole.live();
-      if (whole.pageReads > 100) {
-        return whole;
-      }
-    }
-    throw new AssertionError("three lives from seed " + firstSeed + " read at most 100 pages");
   }
 
   /// With a stride above 1, each policy and seed takes other calls.
