@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// The members' directories on a simulated machine. It checks that nothing goes which its shard
 /// still counts on (E7), and that a tombstone comes first (E8).
 final class SimDirectories implements MemberStore {
-  /// Retries back off from one second, so more failures could outlast the wait for the first clone.
-  private static final int MAX_EARLY_FAILURES = 2;
-
   private final SimulatedCluster cluster;
   private final SimMachine machine;
   private final SortedSet<Integer> shards = new TreeSet<>();
@@ -33,8 +30,6 @@ final class SimDirectories implements MemberStore {
 
   /// How many members and copies were deleted here.
   int deletions;
-
-  private int failures;
 
   SimDirectories(SimulatedCluster cluster, SimMachine machine) {
     this.cluster = cluster;
@@ -162,9 +157,7 @@ final class SimDirectories implements MemberStore {
   }
 
   private void failSometimes() throws IOException {
-    if (!cluster.machines.areFaultsOver()
-        && cluster.world.chance(10)
-        && (failures++ < MAX_EARLY_FAILURES || !cluster.awaitsFirstClone())) {
+    if (!cluster.machines.areFaultsOver() && cluster.world.chance(10)) {
       throw new IOException("No space left on device");
     }
   }

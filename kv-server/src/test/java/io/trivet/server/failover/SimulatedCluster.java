@@ -560,9 +560,4 @@ final class SimulatedCluster {
     groups.forEach(group -> text.append('\n').append(group));
     return text.toString();
   }
-
-  /// Whether a run of splits is still preparing its scene.
-  boolean awaitsFirstClone() {
-    return splits != null && splits.reached.isEmpty();
-  }
 }
