@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
 /// replaces it then, so clients are sent to it as long as a third node reports that it serves.
 ///
 /// A group all of whose members lost their disks begins anew with epoch 1. So a lower epoch counts
-/// once nobody has named the highest for so long.
+/// once nobody has named the highest for so long, and its node has repeated it for as long. A
+/// former primary that returns from a pause or a partition steps down sooner.
 ///
 /// Invariants: versions of the map only grow, and epochs of a shard as long as its group lives.
 ///
@@ -60,7 +61,9 @@ public final class ClusterTable {
   private record Primary(int epoch, NodeId node, long heardNs, boolean isReported) {}
 
   /// What a node said last.
-  private record Word(NodeId node, Served served, long heardNs) {}
+  ///
+  /// @param lowerSinceNs since when it has announced each tenure that is below the known epoch
+  private record Word(NodeId node, Served served, long heardNs, Map<Tenure, Long> lowerSinceNs) {}
 
   private final NodeId self;
   private final Clock clock;
@@ -152,11 +155,15 @@ public final class ClusterTable {
   public void heard(NodeId node, Served served) {
     synchronized (this) {
       long nowNs = clock.monotonicNs();
-      Word before = words.put(node, new Word(node, served, nowNs));
+      Word word = new Word(node, served, nowNs, lowerSinceNs(node, served, nowNs));
+      Word before = words.put(node, word);
       boolean isNews = before == null || !before.served().equals(served);
       owning.addAll(served.splitOff());
       for (Tenure tenure : served.tenures()) {
-        isNews |= note(tenure, node, nowNs);
+        Long sinceNs = word.lowerSinceNs().get(tenure);
+        if (sinceNs == null || isOld(sinceNs, nowNs)) {
+          isNews |= note(tenure, node, nowNs);
+        }
       }
       if (!isNews) {
         return;
@@ -164,6 +171,19 @@ public final class ClusterTable {
       derive(facts.map());
     }
     changed();
+  }
+
+  @GuardedBy("this")
+  private Map<Tenure, Long> lowerSinceNs(NodeId node, Served served, long nowNs) {
+    Word last = words.get(node);
+    Map<Tenure, Long> lower = new HashMap<>();
+    for (Tenure tenure : served.tenures()) {
+      Primary known = primaries.get(tenure.shard());
+      if (known != null && tenure.epoch() < known.epoch()) {
+        lower.put(tenure, last == null ? nowNs : last.lowerSinceNs().getOrDefault(tenure, nowNs));
+      }
+    }
+    return lower;
   }
 
   /// Notes who says that it is primary; tells whether that makes it another one than before.

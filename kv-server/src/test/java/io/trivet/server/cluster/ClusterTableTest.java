@@ -111,6 +111,39 @@ final class ClusterTableTest {
     assertThat(shard(1).primary().isOn(N3)).isTrue();
   }
 
+  /// It was paused or cut off, and announces its epoch until it learns of the failover.
+  @Test
+  void ignoresAFormerPrimaryThatReturnsWhileItsSuccessorIsSilent() {
+    table.adopt(Maps.of(5, 5));
+    hear(N2, new Tenure(1, 1));
+    clock.advanceMs(1_000);
+    hear(N3, new Tenure(1, 2));
+    clock.advanceMs(ClusterTable.FRESH_MS + 1);
+    for (int second = 0; second < 3; second++) {
+      hear(N2, new Tenure(1, 1));
+      assertThat(shard(1).epoch()).isEqualTo(2);
+      clock.advanceMs(1_000);
+    }
+    hear(N2);
+    clock.advanceMs(1_000);
+    hear(N2, new Tenure(1, 1));
+    assertThat(shard(1).epoch()).as("after an interruption").isEqualTo(2);
+  }
+
+  @Test
+  void keepsTheHighestEpochWhileItIsAnnounced() {
+    table.adopt(Maps.of(5, 5));
+    for (int second = 0; second < 10; second++) {
+      hear(N3, new Tenure(1, 2));
+      hear(N2, new Tenure(1, 1));
+      assertThat(shard(1).epoch()).isEqualTo(2);
+      clock.advanceMs(1_000);
+    }
+    clock.advanceMs(ClusterTable.FRESH_MS - 999);
+    hear(N2, new Tenure(1, 1));
+    assertThat(shard(1).epoch()).as("after its silence").isEqualTo(1);
+  }
+
   @Test
   void takesOnlyNewerMapsOfItsCluster() {
     ClusterMap first = Maps.of(3, 3);
@@ -298,23 +331,32 @@ final class ClusterTableTest {
 
   /// All that was ever said, looked through anew for each question.
   private static final class Model {
-    private record Word(List<Tenure> tenures, long atMs) {}
+    private record Word(List<Tenure> tenures, Map<Tenure, Long> lowerSinceMs, long atMs) {}
 
     private final Map<NodeId, Word> words = new HashMap<>();
     private final List<Word> ever = new ArrayList<>();
 
     void heard(NodeId node, List<Tenure> tenures, long atMs) {
-      words.put(node, new Word(tenures, atMs));
-      ever.add(new Word(tenures, atMs));
+      Map<Tenure, Long> before = words.containsKey(node) ? words.get(node).lowerSinceMs : Map.of();
+      Map<Tenure, Long> lower = new HashMap<>();
+      for (Tenure tenure : tenures) {
+        if (tenure.epoch() < epoch(tenure.shard())) {
+          lower.put(tenure, before.getOrDefault(tenure, atMs));
+        }
+      }
+      Word word = new Word(tenures, lower, atMs);
+      words.put(node, word);
+      ever.add(word);
     }
 
-    /// Lower ones count after the silence of the highest.
+    /// Lower ones count after the silence of the highest, if they were repeated for as long.
     int epoch(int shard) {
       int epoch = 0;
       long saidMs = 0;
       for (Word word : ever) {
         for (Tenure tenure : word.tenures) {
-          boolean isOver = word.atMs - saidMs > ClusterTable.FRESH_MS;
+          long sinceMs = Math.max(saidMs, word.lowerSinceMs.getOrDefault(tenure, word.atMs));
+          boolean isOver = word.atMs - sinceMs > ClusterTable.FRESH_MS;
           if (tenure.shard() == shard && (tenure.epoch() >= epoch || isOver)) {
             epoch = tenure.epoch();
             saidMs = word.atMs;
