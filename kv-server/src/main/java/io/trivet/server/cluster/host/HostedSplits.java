@@ -79,6 +79,11 @@ final class HostedSplits {
     return Objects.requireNonNull(shards.get(step.parent())).splitCopy();
   }
 
+  /// When the next clone may be begun, should the one of the last [#beginning] fail.
+  long retryNs(int child) {
+    return Objects.requireNonNull(attempts.get(child)).retryNs;
+  }
+
   /// Shows each parent its clone, and each child its parent's record.
   void look(ClusterMap map) {
     List<Integer> children = new ArrayList<>();

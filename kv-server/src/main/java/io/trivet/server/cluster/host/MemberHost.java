@@ -332,6 +332,7 @@ public final class MemberHost {
 
   private void beginClone(HostedShard shard, MemberStep.BeginClone step) {
     SplitCopy parent = splits.beginning(shard.number, step, thread.nowNs());
+    lookAt(splits.retryNs(shard.number));
     HostedClone clone = addClone(shard);
     disk.execute(() -> {
       boolean isBegun = parent != null && clone.begin(parent, step.epoch());
@@ -440,6 +441,12 @@ public final class MemberHost {
         cause.toString());
     shard.retryNs = thread.nowNs() + delayNs;
     shard.step = null;
+    lookAt(shard.retryNs);
+  }
+
+  /// The tick alone would make each retry up to a second late.
+  private void lookAt(long retryNs) {
+    thread.after(Math.max(0, retryNs - thread.nowNs()), this::lookSoon);
   }
 
   private void watch(HostedShard shard, ConfigQuorum quorum) {
