@@ -22,6 +22,7 @@ import io.trivet.storage.txn.History;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
 import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.txn.PagedEdits;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.upkeep.ExpiryCycle;
 import io.trivet.storage.value.Bytes;
@@ -160,6 +161,9 @@ final class SimNode {
       for (int i = 0; i < steps; i++) {
         recovery.keyspace().hasOlderPeers(i < steps / 4);
         clock.advanceMs(random.nextInt(5));
+        if (isStarved && i == steps / 2) {
+          renewCollections(txn, syncer, checkpointer);
+        }
         step(workload, txn, syncer, checkpointer);
         checkStore(Math.min(committedSequence(), log().durableSequence()));
       }
@@ -242,6 +246,14 @@ final class SimNode {
       residence.evictSome(random, clock.wallMs());
       pages.evict(recovery.keyspace());
     }
+  }
+
+  /// A collection that was loaded from element rows has leaves of the default size. It fits into
+  /// one, and never has a cold page. Those that the workload creates from now on have small leaves.
+  private void renewCollections(OwnedTxn txn, LogSyncer syncer, Checkpointer checkpointer)
+      throws IOException {
+    emptyMemory(syncer, checkpointer);
+    history.appended(PagedEdits.removeAll(txn, history.now(), this::load, clock.wallMs()));
   }
 
   private void emptyMemory(LogSyncer syncer, Checkpointer checkpointer) throws IOException {

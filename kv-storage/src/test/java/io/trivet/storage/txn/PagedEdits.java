@@ -124,6 +124,26 @@ public final class PagedEdits {
     }
   }
 
+  /// Deletes the collections of database 0 in one frame; returns as [#step] does.
+  public static long removeAll(
+      OwnedTxn txn, KeyspaceModel model, Workload.Loader loader, long nowMs) throws IOException {
+    KeyspaceCheck check = new KeyspaceCheck(txn, loader);
+    for (Bytes key : KEYS) {
+      check.read(0, key, nowMs); // loads it
+    }
+    txn.begin(0, nowMs);
+    txn.lock(KEYS.stream().mapToInt(key -> Slot.of(key.array())).toArray(), KEYS.size());
+    try {
+      for (Bytes key : KEYS) {
+        txn.remove(key);
+        model.remove(0, key);
+      }
+      return txn.commit();
+    } finally {
+      txn.unlock();
+    }
+  }
+
   /// One run of a transaction.
   private final class Attempt {
     private final OwnedTxn txn;
