@@ -31,6 +31,7 @@ public final class SimQuorum {
   private @Nullable SimMembership membership;
   private long syncNs;
   private boolean isReliable;
+  private boolean hasSlowReads = true;
   private boolean isUpgraded;
 
   /// A process whose tasks run after a true delay, unless it dies before.
@@ -83,6 +84,12 @@ public final class SimQuorum {
   public void keepPromises(long decisionSyncNs) {
     isReliable = true;
     syncNs = decisionSyncNs;
+  }
+
+  /// Reads take their usual time from now on. Else one in fifty is slow, also after
+  /// [#keepPromises], and two of those in a row can let a lease lapse.
+  public void endSlowReads() {
+    hasSlowReads = false;
   }
 
   private boolean fails(int percent) {
@@ -208,7 +215,7 @@ public final class SimQuorum {
           () -> {
             GroupConfig found = newest();
             process.later(
-                world.delayNs(30 * MS, 300 * MS),
+                world.delayNs(30 * MS, (hasSlowReads ? 300 : 30) * MS),
                 () -> answered.accept(new Reading.Confirmed(found)));
           });
     }

@@ -33,6 +33,7 @@ final class DrainTest {
         scene -> {
           int epoch = scene.config().epoch();
           assertThat(scene.drain(scene.primary)).isEqualTo(Outcome.DRAINED);
+          scene.group.quorum.endSlowReads();
           scene.simulation.pass(2_000 * MS); // it is still connected, and up to date
           assertThat(scene.isLeader).isFalse();
           assertThat(scene.config().epoch()).isGreaterThan(epoch);
