@@ -176,11 +176,13 @@ public final class ClusterTable {
   @GuardedBy("this")
   private Map<Tenure, Long> lowerSinceNs(NodeId node, Served served, long nowNs) {
     Word last = words.get(node);
+    Map<Tenure, Long> before =
+        last == null || isOld(last.heardNs(), nowNs) ? Map.of() : last.lowerSinceNs();
     Map<Tenure, Long> lower = new HashMap<>();
     for (Tenure tenure : served.tenures()) {
       Primary known = primaries.get(tenure.shard());
       if (known != null && tenure.epoch() < known.epoch()) {
-        lower.put(tenure, last == null ? nowNs : last.lowerSinceNs().getOrDefault(tenure, nowNs));
+        lower.put(tenure, before.getOrDefault(tenure, nowNs));
       }
     }
     return lower;

@@ -105,7 +105,9 @@ final class ClusterTableTest {
     hear(N3, new Tenure(1, 1));
     assertThat(shard(1).primary().isOn(N2)).isTrue(); // a late word of a former primary
     table.lost(N2);
-    clock.advanceMs(ClusterTable.FRESH_MS + 1);
+    clock.advanceMs(ClusterTable.FRESH_MS);
+    hear(N3, new Tenure(1, 1));
+    clock.advanceMs(1);
     hear(N3, new Tenure(1, 1));
     assertThat(shard(1).isServed()).isTrue();
     assertThat(shard(1).primary().isOn(N3)).isTrue();
@@ -128,6 +130,9 @@ final class ClusterTableTest {
     clock.advanceMs(1_000);
     hear(N2, new Tenure(1, 1));
     assertThat(shard(1).epoch()).as("after an interruption").isEqualTo(2);
+    clock.advanceMs(ClusterTable.FRESH_MS + 1);
+    hear(N2, new Tenure(1, 1));
+    assertThat(shard(1).epoch()).as("after another pause").isEqualTo(2);
   }
 
   @Test
@@ -139,7 +144,10 @@ final class ClusterTableTest {
       assertThat(shard(1).epoch()).isEqualTo(2);
       clock.advanceMs(1_000);
     }
-    clock.advanceMs(ClusterTable.FRESH_MS - 999);
+    clock.advanceMs(ClusterTable.FRESH_MS - 1_000);
+    hear(N2, new Tenure(1, 1));
+    assertThat(shard(1).epoch()).isEqualTo(2);
+    clock.advanceMs(1);
     hear(N2, new Tenure(1, 1));
     assertThat(shard(1).epoch()).as("after its silence").isEqualTo(1);
   }
