@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import static io.trivet.raft.agent.SimWorld.MS;
 
 import io.trivet.server.view.ServingState;
+import io.trivet.storage.log.GroupLog;
 import io.trivet.testing.TestSeeds;
 import java.io.IOException;
 import java.util.Objects;
@@ -45,8 +46,12 @@ final class StandbyAgeTest {
     simulation.await(MS, 1_000 * MS, () -> ageMs(standby) < 2, () -> standby + " is old");
     primary.loop().hangUp();
     simulation.await(MS / 10, 100 * MS, primary::isGreeting, () -> "nobody joins " + primary);
-    standby.machine().stalledUntilNs = standby.machine().world.nowNs() + 1_900 * MS;
+    standby.machine().stalledUntilNs = standby.machine().world.nowNs() + 2_900 * MS;
+    // The standby is up to date until the write is in the primary's log, which can take a while.
+    GroupLog log = primary.storage().log();
+    long before = log.writtenSequence();
     primary.append();
+    simulation.await(MS, 1_000 * MS, () -> log.writtenSequence() > before, () -> "no write");
     simulation.pass(1_800 * MS);
     SimWatch.check(ageMs(standby) >= 1_500, "%s says it is %d ms old", standby, ageMs(standby));
     simulation.await(5_000 * MS, () -> ageMs(standby) < 200, () -> standby + " stays old");
