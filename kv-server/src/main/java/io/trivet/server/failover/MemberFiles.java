@@ -161,6 +161,7 @@ final class MemberFiles {
     }
     files.logEnd.begin(
         files.storageId, machineBootId, log.writtenSequence(), mark != null && mark.hasPeer());
+    log.cutTailIsKnown(); // after a reboot, the torn write of a kill would look like a loss
     return files;
   }
 

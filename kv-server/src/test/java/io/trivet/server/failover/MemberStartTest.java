@@ -63,6 +63,26 @@ final class MemberStartTest {
     assertThat(start().incarnation()).isEqualTo(before);
   }
 
+  /// The copy gets no write between its starts, as while its group has no primary.
+  @Test
+  void tornWriteOfAKillIsNotJudgedAgainAfterAReboot() throws IOException {
+    wal.rot(SEGMENT, end + 3, 0x55);
+    start().logEnd().sync();
+    cutPower();
+    assertThat(start().incarnation().storageId()).isEqualTo(before.storageId());
+  }
+
+  @Test
+  void tornWriteOfAPowerCutRenewsTheIdentityOnce() throws IOException {
+    cutPower();
+    wal.rot(SEGMENT, end + 3, 0x55);
+    MemberFiles files = start();
+    assertRenewed(files);
+    files.logEnd().sync();
+    cutPower();
+    assertThat(start().incarnation().storageId()).isEqualTo(files.incarnation().storageId());
+  }
+
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OLDER_DIRECTORY")
   void lossOfTheLastFrameRenewsTheIdentityOnce(SimDamage damage) throws IOException {

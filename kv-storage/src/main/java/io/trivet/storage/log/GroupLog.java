@@ -164,6 +164,16 @@ public final class GroupLog implements AutoCloseable {
     }
   }
 
+  /// Whoever opened the log has durably acted on [RecoveryReport#cutTail]: later starts report only
+  /// what they cut themselves. Durable on return, unless the disk is full.
+  public void cutTailIsKnown() throws IOException {
+    if (recovery.cutTail() != CutTail.NONE) {
+      synchronized (fileLock) {
+        files.deleteCutTail();
+      }
+    }
+  }
+
   /// Begins a new epoch and with it a reign of this node; until then nothing can be appended, and
   /// no append may run meanwhile. The log and the epoch's start are durable on return. Blocks on
   /// the disk.

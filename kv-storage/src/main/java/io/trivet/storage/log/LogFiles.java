@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// began anew (1) or goes on where it was cut (0), another one whether somebody has taken note of
 /// the loss (1); where that is missing nobody has.
 ///
-/// An empty file, `cut-bytes` or `cut-frames`, says for just as long what an ordinary start erased
-/// behind the end ([CutTail]).
+/// An empty file, `cut-bytes` or `cut-frames`, says what an ordinary start erased behind the end
+/// ([CutTail]), for just as long or until [GroupLog#cutTailIsKnown].
 ///
 /// Threads: one at a time.
 final class LogFiles {
@@ -163,6 +163,20 @@ final class LogFiles {
       // A full disk must not prevent the start; the caller still learns of the cut.
     }
     return isWorse ? found : before;
+  }
+
+  /// Durable on return, unless the disk is full.
+  void deleteCutTail() throws IOException {
+    try {
+      for (String name : disk.list()) {
+        if (name.equals(CUT_BYTES) || name.equals(CUT_FRAMES)) {
+          disk.delete(name);
+        }
+      }
+      disk.syncDirectory();
+    } catch (DiskFullException _) {
+      // A full disk must not prevent the start; the next one reports the cut again.
+    }
   }
 
   /// The log goes on, so whoever opened it knows what was cut. Durable after the next sync of the
