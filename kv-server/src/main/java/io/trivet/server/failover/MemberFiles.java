@@ -161,7 +161,6 @@ final class MemberFiles {
     }
     files.logEnd.begin(
         files.storageId, machineBootId, log.writtenSequence(), mark != null && mark.hasPeer());
-    log.cutTailIsKnown(); // after a reboot, the torn write of a kill would look like a loss
     return files;
   }
 
@@ -323,12 +322,10 @@ final class MemberFiles {
 
   /// A copy whose log has lost what it may have acknowledged is another one from the next [#open]
   /// on (I6). Once for each loss: an operator may appoint it as what it is then, and it may die
-  /// before its log goes on.
+  /// before its log goes on. A cut tail, which the caller has judged, also counts once: after a
+  /// reboot, the torn write of a kill would look like a loss.
   static void renewAfterLoss(Disk disk, RandomGenerator random, GroupLog log) throws IOException {
-    if (!log.recovery().isDamaged()) {
-      return;
-    }
-    if (areIn(disk)) {
+    if (log.recovery().isDamaged() && areIn(disk)) {
       renew(disk, random);
     }
     log.lossIsKnown();

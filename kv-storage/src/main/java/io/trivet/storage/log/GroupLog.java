@@ -156,21 +156,11 @@ public final class GroupLog implements AutoCloseable {
     return recovery;
   }
 
-  /// Whoever opened the log has taken note of the loss that [#recovery] tells of: later starts tell
-  /// only of another one. Durable on return.
+  /// Whoever opened the log has durably acted on the loss and the cut tail that [#recovery]
+  /// reports, if any: later starts report only new ones.
   public void lossIsKnown() throws IOException {
     synchronized (fileLock) {
-      files.writeForcedCut(new LogFiles.ForcedCut(recovery.isAnew(), true));
-    }
-  }
-
-  /// Whoever opened the log has durably acted on [RecoveryReport#cutTail]: later starts report only
-  /// what they cut themselves. Durable on return, unless the disk is full.
-  public void cutTailIsKnown() throws IOException {
-    if (recovery.cutTail() != CutTail.NONE) {
-      synchronized (fileLock) {
-        files.deleteCutTail();
-      }
+      files.markKnown(recovery);
     }
   }
 

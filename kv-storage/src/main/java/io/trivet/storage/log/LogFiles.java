@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// the loss (1); where that is missing nobody has.
 ///
 /// An empty file, `cut-bytes` or `cut-frames`, says what an ordinary start erased behind the end
-/// ([CutTail]), for just as long or until [GroupLog#cutTailIsKnown].
+/// ([CutTail]), for just as long or until [GroupLog#lossIsKnown].
 ///
 /// Threads: one at a time.
 final class LogFiles {
@@ -165,8 +165,17 @@ final class LogFiles {
     return isWorse ? found : before;
   }
 
-  /// Durable on return, unless the disk is full.
-  void deleteCutTail() throws IOException {
+  /// See [GroupLog#lossIsKnown]. Durable on return, but a full disk may keep the cut tail's file.
+  void markKnown(RecoveryReport recovery) throws IOException {
+    if (recovery.isDamaged()) {
+      writeForcedCut(new ForcedCut(recovery.isAnew(), true));
+    }
+    if (recovery.cutTail() != CutTail.NONE) {
+      deleteCutTail();
+    }
+  }
+
+  private void deleteCutTail() throws IOException {
     try {
       for (String name : disk.list()) {
         if (name.equals(CUT_BYTES) || name.equals(CUT_FRAMES)) {

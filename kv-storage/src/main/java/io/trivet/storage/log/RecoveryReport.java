@@ -16,7 +16,7 @@ import java.util.List;
 /// @param endSequence where the log goes on
 /// @param cutBytes how much was erased behind that, a torn tail; 0 if there was none
 /// @param cutTail what was erased there, by this start or by an earlier one after which the log did
-///   not go on and nobody called [GroupLog#cutTailIsKnown]
+///   not go on and nobody called [GroupLog#lossIsKnown]
 /// @param lostFiles names of the files that keep valid frames which were cut off
 public record RecoveryReport(
     boolean wasCleanStop,
