@@ -2,7 +2,6 @@
 import re
 
 from harness import ROOT, Failure, find, rows_of, table
-from sections import SECTIONS
 from topologies import COLUMNS
 
 PAGES = [
@@ -29,10 +28,10 @@ def with_versions(text):
 
 
 def summary(page):
-    """Names a commit only if every block with figures does, apart from the long checks."""
-    origins = [ORIGIN.search(text) for name, text in BLOCK.findall(page) if name != "summary" and not SECTIONS[name].is_long and text.strip()]
+    """Names a commit only if every block with figures does."""
+    origins = [ORIGIN.search(text) for name, text in BLOCK.findall(page) if name != "summary" and text.strip()]
     if all(origins) and len({origin[1] for origin in origins}) == 1:
-        return f"All figures are of commit {origins[0][1]}, except those of the two long checks. The line below each table names its commit and machine."
+        return f"All figures are of commit {origins[0][1]}. The line below each table names its commit and machine."
     return "The figures are of several commits. The line below each table names its commit and machine."
 
 
