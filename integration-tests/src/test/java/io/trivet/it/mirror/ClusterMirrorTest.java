@@ -76,16 +76,9 @@ final class ClusterMirrorTest {
   /// The split cannot begin while a node is down.
   @Test
   void feedStartsWhileASplitOfItsTargetWaits() throws IOException {
-    east.kill(3);
+    Patience.until(() -> east.status(1), this::killNodeAndRequestSplit);
     TestSite site = new TestSite(east.port(1));
     try (TestLink feed = new TestLink("feed", east.port(1), east.port(1))) {
-      Patience.until(
-          () -> east.status(1),
-          () -> {
-            var _ = east.kv("reshard %s --shard 1 --yes --timeout 5".formatted(east.address(1)));
-            return east.served(1, "CLUSTER", "MAP").text().contains("split");
-          });
-
       feed.create("--stream=changes", "--prefix=fed:", "--no-seed");
       site.run("SET fed:1 1");
 
@@ -96,6 +89,19 @@ final class ClusterMirrorTest {
       east.done("wait " + east.address(1));
       east.awaitWhole();
     }
+  }
+
+  /// The cluster accepts the split only until it notices that the node is down. If the request
+  /// comes too late, this restarts the node and returns false.
+  private boolean killNodeAndRequestSplit() {
+    east.kill(3);
+    var _ = east.kv("reshard %s --shard 1 --yes --timeout 5".formatted(east.address(1)));
+    if (east.served(1, "CLUSTER", "MAP").text().contains("split")) {
+      return true;
+    }
+    east.launch(3);
+    east.awaitWhole();
+    return false;
   }
 
   /// Clients write to both sites all the time. Two owners would each count from the same number,
