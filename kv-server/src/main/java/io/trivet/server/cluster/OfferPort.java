@@ -28,7 +28,12 @@ import org.slf4j.LoggerFactory;
 /// Threads: one per address, which serves one connection at a time; closed by any.
 public final class OfferPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OfferPort.class);
-  private static final int PATIENCE_MS = 2_000;
+
+  /// As for any peer handshake: the first one of a new JVM on a busy machine takes seconds.
+  private static final int PATIENCE_MS = 5_000;
+
+  /// Shorter, because a probe may be queued behind a connection that sends nothing.
+  private static final int FIRST_BYTE_MS = 2_000;
 
   /// On the wire: never change, never reuse.
   private static final String CONFIRMATION = "TVOK";
@@ -72,8 +77,9 @@ public final class OfferPort implements AutoCloseable {
   private void serve(ServerSocket listening) {
     while (!listening.isClosed()) {
       try (Socket plain = listening.accept()) {
-        plain.setSoTimeout(PATIENCE_MS);
+        plain.setSoTimeout(FIRST_BYTE_MS);
         int first = plain.getInputStream().read();
+        plain.setSoTimeout(PATIENCE_MS);
         Socket secure = SocketTls.fromPeer(config, plain, first);
         if (secure != null && receives(secure, token)) {
           send(secure, CONFIRMATION);
