@@ -54,6 +54,12 @@ final class FeedTest {
     address = ports.listen(sessions);
   }
 
+  private void listenWithoutHeartbeats() throws IOException {
+    sessions.end();
+    ports.stopListening();
+    listen(new LinkSettings("main", 3_600_000, 7_200_000, 5_000, 20_000, 1 << 28));
+  }
+
   @AfterEach
   void stop() throws IOException {
     sessions.end();
@@ -139,6 +145,7 @@ final class FeedTest {
   /// Receipts that are written and not flushed would make the channel unwritable for good.
   @Test
   void receiptsLeaveAheadOfFramesAndDoNotPileUpWithoutThem() throws Exception {
+    listenWithoutHeartbeats(); // they also send receipts
     ReceiptLog receipts = new ReceiptLog(EPOCH, () -> 0);
     log.receipts = receipts;
     SessionReceipts session =
@@ -168,9 +175,7 @@ final class FeedTest {
   /// A client that blocks on a new connection would otherwise be in doubt until the next heartbeat.
   @Test
   void aNewForwardingConnectionIsAnnouncedAtOnce() throws IOException {
-    sessions.end();
-    ports.stopListening();
-    listen(new LinkSettings("main", 3_600_000, 7_200_000, 5_000, 20_000, 1 << 28));
+    listenWithoutHeartbeats();
     ReceiptLog receipts = new ReceiptLog(EPOCH, () -> 0);
     log.receipts = receipts;
     log.append(1_000, 1);
