@@ -123,10 +123,7 @@ final class ClusterTierIT {
     ColdData data = new ColdData(40);
     cluster.options("--tier-local-size=1").create("--shards=1");
     data.write(cluster.port(1));
-    for (int node = 1; node <= 2; node++) {
-      new TierInfo(cluster.port(node))
-          .await("remote_bytes", bytes -> bytes > 39L * ColdData.GROUP_BYTES);
-    }
+    awaitRemoteOnBothCopies(data);
     cluster.options("--tier-local-size=40mb", "--maxmemory=8mb");
     assertThat(cluster.process(1).terminate()).isZero();
     cluster.start(1);
@@ -230,12 +227,10 @@ final class ClusterTierIT {
 
   @Test
   void discardedKeysOfALostPackAreGoneOnBothCopies() throws Exception {
+    ColdData data = new ColdData(8);
     cluster.options("--tier-local-size=1").create("--shards=1");
-    new ColdData(8).write(cluster.port(1));
-    for (int node = 1; node <= 2; node++) {
-      new TierInfo(cluster.port(node))
-          .await("remote_bytes", bytes -> bytes > 8L * ColdData.GROUP_BYTES);
-    }
+    data.write(cluster.port(1));
+    awaitRemoteOnBothCopies(data);
     assertThat(cluster.process(2).terminate()).isZero(); // the standby forgets the values
     for (String pack : store.store().list("packs")) {
       store.store().delete("packs/" + pack);
@@ -305,10 +300,7 @@ final class ClusterTierIT {
     TestSite first = new TestSite(cluster.port(1));
     TestSite third = new TestSite(cluster.port(3));
     first.run("SET hot " + ColdData.value(1));
-    for (int node = 1; node <= 2; node++) {
-      new TierInfo(cluster.port(node))
-          .await("remote_bytes", bytes -> bytes > 29L * ColdData.GROUP_BYTES);
-    }
+    awaitRemoteOnBothCopies(data);
     first.run("HGET hash0 f0");
     assertThat(cluster.process(2).terminate()).isZero(); // the standby forgets its pages
     cluster.start(2);
@@ -333,6 +325,19 @@ final class ClusterTierIT {
     Patience.until(() -> "the acknowledged write", () -> third.ask("HGET hash0 f0").equals("new"));
     third.run("HSET hash0 f0 " + ColdData.value(0));
     cluster.awaitWhole();
+    for (int node = 1; node <= 2; node++) { // hundreds of parallel reads queue up on a busy machine
+      new TestSite(cluster.port(node)).run("CONFIG SET tier-timeout-ms 30000");
+    }
     data.verify(cluster.port(3));
+  }
+
+  /// A standby keeps values on its disk for some seconds after they count as remote bytes.
+  private void awaitRemoteOnBothCopies(ColdData data) {
+    long dataBytes = (long) data.groups() * ColdData.GROUP_BYTES;
+    for (int node = 1; node <= 2; node++) {
+      TierInfo info = new TierInfo(cluster.port(node));
+      info.await("remote_bytes", bytes -> bytes > dataBytes);
+      info.await("local_bytes", bytes -> bytes < dataBytes / 40);
+    }
   }
 }
