@@ -325,9 +325,6 @@ final class ClusterTierIT {
     Patience.until(() -> "the acknowledged write", () -> third.ask("HGET hash0 f0").equals("new"));
     third.run("HSET hash0 f0 " + ColdData.value(0));
     cluster.awaitWhole();
-    for (int node = 1; node <= 2; node++) { // hundreds of parallel reads queue up on a busy machine
-      new TestSite(cluster.port(node)).run("CONFIG SET tier-timeout-ms 30000");
-    }
     data.verify(cluster.port(3));
   }
 
