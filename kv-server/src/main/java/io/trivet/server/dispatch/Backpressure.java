@@ -91,8 +91,9 @@ final class Backpressure {
     if (!isCollection && services.memoryRoom().isFor(bytes, false)) {
       return false;
     }
+    boolean isPinning = coldWaits.pinsData(client);
     if (session.needsMemory(spec)) {
-      services.memoryRoom().await(bytes, isCollection, coldWaits.resumption(client));
+      services.memoryRoom().await(bytes, isCollection, isPinning, coldWaits.resumption(client));
       return true;
     }
     // A script that only deletes must run when no room will come; its other writes are refused
@@ -102,7 +103,9 @@ final class Backpressure {
         || coldWaits.foundNoRoom(client)) {
       return false;
     }
-    services.memoryRoom().await(bytes, isCollection, coldWaits.resumptionEvenWithoutRoom(client));
+    services
+        .memoryRoom()
+        .await(bytes, isCollection, isPinning, coldWaits.resumptionEvenWithoutRoom(client));
     return true;
   }
 

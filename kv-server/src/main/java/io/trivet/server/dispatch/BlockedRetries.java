@@ -132,6 +132,7 @@ final class BlockedRetries {
               .await(
                   progress.policy.bytesToAwait(),
                   need.isCollection(),
+                  progress.reads.pinsData(),
                   suspend(client, waiting, progress));
       case Abort.Contended contended -> fail(client, progress, contended.error());
       case Abort.OtherShard _ -> throw new IllegalStateException("a blocking command is no script");

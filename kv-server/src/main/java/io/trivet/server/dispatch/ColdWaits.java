@@ -119,6 +119,12 @@ final class ColdWaits {
     return wait != null && wait.reads.keepsValues();
   }
 
+  /// [ColdReads#pinsData] of the client's current request.
+  boolean pinsData(Client client) {
+    Wait wait = waits.get(client);
+    return wait != null && wait.reads.pinsData();
+  }
+
   /// Whether the request that the client gives now misses too many pages for an event loop.
   boolean needsWorker(Client client) {
     Wait wait = waits.isEmpty() ? null : waits.get(client);

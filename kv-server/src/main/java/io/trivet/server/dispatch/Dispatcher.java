@@ -515,7 +515,11 @@ public final class Dispatcher implements AutoCloseable {
     }
     services
         .memoryRoom()
-        .await(policy.bytesToAwait(), need.isCollection(), coldWaits.resumption(client));
+        .await(
+            policy.bytesToAwait(),
+            need.isCollection(),
+            coldWaits.pinsData(client),
+            coldWaits.resumption(client));
     return RequestState.AGAIN;
   }
 

@@ -365,7 +365,8 @@ final class WorkerExecution {
     private @Nullable CommandError awaitRoom(NoRoomException need) {
       long bytes = policy.bytesToAwait();
       IOException failure =
-          awaitEnd(done -> services.memoryRoom().await(bytes, need.isCollection(), done));
+          awaitEnd(done ->
+              services.memoryRoom().await(bytes, need.isCollection(), reads.pinsData(), done));
       if (DraftRestart.isCrowdedOut(need, job.client.session().server().storage(), failure)
           && !ChunkLimits.isCache(job.client.session().server())) { // it could stop eviction
         restartAsDraftIfPossible();

@@ -77,6 +77,12 @@ public final class ColdReads {
     return reads.stream().anyMatch(key -> key.withValue() && key.blocks().isEmpty());
   }
 
+  /// Whether what it keeps may be what fills memory. A read of metadata also loads a value that is
+  /// not large, so several keys count even without [#keepsValues].
+  public boolean pinsData() {
+    return reads.size() > 1 || keepsValues() || keepsManyPages();
+  }
+
   /// Whether the command had better read its pages itself, in a lasting transaction.
   ///
   /// @param patience the factor by which the usual limits are raised

@@ -185,6 +185,12 @@ final class StoredData implements NodeData {
       }
 
       @Override
+      public void await(
+          long bytes, boolean isCollection, boolean isPinning, ColdLoader.Completion completion) {
+        storage.evictor().await(bytes, isCollection, isPinning, completion::done);
+      }
+
+      @Override
       public boolean evictsAnyKey() {
         return storage.evictor().policy().mayDelete(false);
       }

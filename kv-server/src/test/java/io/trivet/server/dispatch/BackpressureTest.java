@@ -6,6 +6,8 @@ import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Which requests wait while memory is short.
 final class BackpressureTest {
@@ -24,6 +26,28 @@ final class BackpressureTest {
 
       assertThat(client.take()).isEqualTo(":4\r\n");
       assertThat(client.ask("SET", "small", "v")).startsWith("-OOM");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"b, true, false", "a, false, false", "b, true, true", "a, false, true"})
+  void aWriteThatWaitsForMemorySaysWhetherItPinsSeveralValues(
+      String other, boolean isPinning, boolean isScript) {
+    try (NodeFixture node = new NodeFixture(AllCommands.declared())) {
+      NodeClient client = node.connect();
+      node.disk().put(0, "a", "v");
+      node.disk().put(0, "b", "v");
+      node.memoryRoomOnDemand(10_000_000, _ -> {});
+      node.disk().afterLoading(() -> node.memoryRoom(0));
+      String script = "return redis.call('MSET', KEYS[1], 1, KEYS[2], 2)";
+
+      String reply =
+          isScript
+              ? client.ask("EVAL", script, "2", "a", other)
+              : client.ask("MSET", "a", "1", other, "2");
+
+      assertThat(reply).isEqualTo("+OK\r\n");
+      assertThat(node.hasPinnedWhileWaiting()).isEqualTo(isPinning);
     }
   }
 }

@@ -130,6 +130,7 @@ public final class NodeFixture implements AutoCloseable {
   private volatile long roomBytes = Long.MAX_VALUE;
   private volatile long mostRoomBytes;
   private volatile LongConsumer onMemoryWait = _ -> {};
+  private volatile boolean hasPinnedWhileWaiting;
   private final AtomicLong lastClientId;
   private volatile long mostClients = 1_000;
   private volatile Session lastAccepted;
@@ -600,6 +601,11 @@ public final class NodeFixture implements AutoCloseable {
     onMemoryWait = onWait;
   }
 
+  /// Whether a request has waited for memory and said that it pins data.
+  public boolean hasPinnedWhileWaiting() {
+    return hasPinnedWhileWaiting;
+  }
+
   /// Runs another transaction in the middle of the next command that asks the keyspace for room,
   /// such as a SETRANGE of 64 KiB, as a second event loop could.
   public void duringRoomCheck(Consumer<OwnedTxn> work) {
@@ -629,6 +635,15 @@ public final class NodeFixture implements AutoCloseable {
           roomBytes = bytes;
         }
         completion.done(isFor(bytes, isCollection) ? null : new MemoryFullException(bytes));
+      }
+
+      @Override
+      public void await(
+          long bytes, boolean isCollection, boolean isPinning, ColdLoader.Completion completion) {
+        if (isPinning) {
+          hasPinnedWhileWaiting = true;
+        }
+        await(bytes, isCollection, completion);
       }
     };
   }

@@ -9,7 +9,9 @@ import io.trivet.storage.store.StoreException;
 import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.upkeep.MemoryWaits.Kind;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -83,6 +85,9 @@ public final class Evictor implements ReadRoom {
 
   private static final long UNKNOWN = -1;
 
+  /// Waits that keep data in memory, in the order in which they are refused.
+  private static final List<Kind> PINNING_KINDS = List.of(Kind.BULK_READ, Kind.PINNING_WRITE);
+
   private final Keyspace keyspace;
   private final Residence residence;
   private final LongSupplier usedBytes;
@@ -116,8 +121,8 @@ public final class Evictor implements ReadRoom {
   private long lookedMs;
   private long seenReads;
 
-  /// Whether a load has been refused since something was last evicted.
-  private boolean hasRefusedLoad;
+  /// The kinds of [#PINNING_KINDS] that have been refused since something was last evicted.
+  private final Set<Kind> refusedKinds = EnumSet.noneOf(Kind.class);
 
   private long seenGoneKeys;
   private long evictingUntilMs;
@@ -304,6 +309,18 @@ public final class Evictor implements ReadRoom {
   /// @param end hears null if there is room, or that there will be none: at once, or on the
   ///   housekeeping's thread
   public void await(long bytes, boolean isCollection, Consumer<@Nullable MemoryFullException> end) {
+    await(bytes, isCollection, false, end);
+  }
+
+  /// The same for a request that may pin data.
+  ///
+  /// @param isPinning whether the request keeps data that it has read from disk in memory while it
+  ///   waits; then it is refused before other writes
+  public void await(
+      long bytes,
+      boolean isCollection,
+      boolean isPinning,
+      Consumer<@Nullable MemoryFullException> end) {
     if (!policy.deletes()
         && bytes > limitBytes() / WORKING_SET_RATIO
         && bytes < Integer.MAX_VALUE) {
@@ -315,7 +332,8 @@ public final class Evictor implements ReadRoom {
         || (isCollection && bytes > memory.collectionBytes() >> COMMAND_SHIFT)) {
       end.accept(MemoryFullException.overLimit(bytes));
     } else {
-      waits.add(new MemoryWaits.Wait(bytes, isCollection, Kind.WRITE, end));
+      Kind kind = isPinning ? Kind.PINNING_WRITE : Kind.WRITE;
+      waits.add(new MemoryWaits.Wait(bytes, isCollection, kind, end));
       memoryIsShort.run();
     }
   }
@@ -458,10 +476,10 @@ public final class Evictor implements ReadRoom {
     boolean isShort = isShort();
     if (count > 0 || goneMs == UNKNOWN || nowMs < goneMs || !isShort) {
       goneMs = nowMs;
-      hasRefusedLoad = false;
+      refusedKinds.clear();
     }
     long reads = keyspace.pageReads() + loadSteps.sum(); // evictable once their command has run
-    if (isCheckpointing || goneMs == nowMs || reads != seenReads || refusesLoads(nowMs)) {
+    if (isCheckpointing || goneMs == nowMs || reads != seenReads || refusesPinning(nowMs)) {
       hopeMs = nowMs;
     }
     seenReads = reads;
@@ -477,16 +495,25 @@ public final class Evictor implements ReadRoom {
     return count >= ENTRIES_AT_ONCE;
   }
 
-  /// When nothing can be evicted, the requests that have loaded a part of their keys are refused
-  /// first. That frees those keys, so the other waits get one more period.
-  private boolean refusesLoads(long nowMs) {
-    if (hasRefusedLoad || nowMs - hopeMs < PATIENCE_MS) {
+  /// When nothing can be evicted, the requests that pin keys are refused first. That frees those
+  /// keys, so the other waits get one more period, at most once for each kind.
+  private boolean refusesPinning(long nowMs) {
+    if (nowMs - hopeMs < PATIENCE_MS) {
       return false;
     }
+    for (Kind kind : PINNING_KINDS) {
+      if (!refusedKinds.contains(kind) && refuses(kind)) {
+        refusedKinds.add(kind);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean refuses(Kind kind) {
     long endedBefore = waits.ended();
-    waits.settle((_, _) -> false, wait -> wait.kind() == Kind.BULK_READ);
-    hasRefusedLoad = waits.ended() > endedBefore;
-    return hasRefusedLoad;
+    waits.settle((_, _) -> false, wait -> wait.kind() == kind);
+    return waits.ended() > endedBefore;
   }
 
   /// Tells those who wait how it is now.

@@ -38,6 +38,8 @@ final class MemoryWaits {
   /// Who waits.
   enum Kind {
     WRITE,
+    /// Pins data that it has read from disk, which its refusal frees.
+    PINNING_WRITE,
     READ,
     /// Refused only if the store takes nothing.
     PATIENT_READ,
@@ -55,7 +57,7 @@ final class MemoryWaits {
   record Wait(
       long bytes, boolean isCollection, Kind kind, Consumer<@Nullable MemoryFullException> end) {
     boolean isRead() {
-      return kind != Kind.WRITE;
+      return kind != Kind.WRITE && kind != Kind.PINNING_WRITE;
     }
 
     boolean isPatient() {

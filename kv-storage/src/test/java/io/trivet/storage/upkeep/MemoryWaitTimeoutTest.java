@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -212,11 +214,54 @@ final class MemoryWaitTimeoutTest {
     assertThat(evictor.awaitRoomToRead(MemoryWaits.Kind.READ)).isTrue();
   }
 
+  @Test
+  void aWriteThatPinsDataIsRefusedBeforeTheWritesOfOthers() {
+    isCheckpointing = false;
+    pinnedBytes = 2 * MAX_BYTES;
+    await("small", 100);
+    evictor.await(100, false, true, recordEnd("pinning"));
+
+    step();
+    step();
+    assertThat(ended).containsExactly("pinning refused at 5000");
+    assertThat(evictor.isFull()).isFalse();
+
+    pinnedBytes = 0;
+    step();
+    assertThat(ended).containsExactly("pinning refused at 5000", "small served at 10000");
+  }
+
+  @Test
+  void bulkLoadsThenPinningWritesThenAllOthersAreRefusedOnePeriodApart() {
+    isCheckpointing = false;
+    pinnedBytes = 2 * MAX_BYTES;
+    await("small", 100);
+    evictor.await(100, false, true, recordEnd("pinning"));
+    whileWaiting =
+        () -> {
+          step();
+          step();
+        };
+    assertThat(evictor.awaitRoomToRead(MemoryWaits.Kind.BULK_READ)).isFalse();
+    assertThat(ended).isEmpty();
+
+    whileWaiting = () -> {};
+    step();
+    evictor.await(100, false, true, recordEnd("repeated"));
+    step();
+
+    assertThat(ended)
+        .containsExactly(
+            "pinning refused at 10000", "small refused at 15000", "repeated refused at 15000");
+    assertThat(evictor.isFull()).isTrue();
+  }
+
   private void await(String name, long bytes) {
-    evictor.await(
-        bytes,
-        false,
-        refusal -> ended.add(name + (refusal == null ? " served at " : " refused at ") + nowMs));
+    evictor.await(bytes, false, recordEnd(name));
+  }
+
+  private Consumer<@Nullable MemoryFullException> recordEnd(String name) {
+    return refusal -> ended.add(name + (refusal == null ? " served at " : " refused at ") + nowMs);
   }
 
   private void step() {

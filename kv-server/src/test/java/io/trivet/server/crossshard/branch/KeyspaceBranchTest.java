@@ -473,6 +473,22 @@ final class KeyspaceBranchTest {
     assertThat(node.disk().loads()).isEqualTo(16);
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, true", "0, false"})
+  void aStepThatWaitsForMemorySaysWhetherItPinsValues(int coldKeys, boolean isPinning) {
+    List.of("a", "b").subList(0, coldKeys).forEach(key -> node.disk().put(0, key, "v"));
+    List<Long> waits = new ArrayList<>();
+    node.memoryRoomOnDemand(10_000_000, waits::add);
+    node.disk().afterLoading(() -> node.memoryRoom(0));
+    BranchDriver writer = open().hold(exclusive("a"), exclusive("b"));
+
+    Reply length = writer.run("GET b", "SETRANGE a 200000 x");
+
+    assertThat(length).isEqualTo(Reply.integer(200_001));
+    assertThat(waits).isNotEmpty();
+    assertThat(node.hasPinnedWhileWaiting()).isEqualTo(isPinning);
+  }
+
   @Test
   void anUnreadableKeyRefusesTheBranchAndAReleaseEndsALoad() {
     node.disk().put(0, "damaged", "1");
