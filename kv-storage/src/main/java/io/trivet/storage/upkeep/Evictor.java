@@ -510,9 +510,11 @@ public final class Evictor implements ReadRoom {
     return false;
   }
 
+  /// A write that fits is spared: it is served as soon as the waits before it end.
   private boolean refuses(Kind kind) {
     long endedBefore = waits.ended();
-    waits.settle((_, _) -> false, wait -> wait.kind() == kind);
+    waits.settle(
+        (_, _) -> false, wait -> wait.kind() == kind && (wait.isRead() || !hasRoom(wait, 0)));
     return waits.ended() > endedBefore;
   }
 

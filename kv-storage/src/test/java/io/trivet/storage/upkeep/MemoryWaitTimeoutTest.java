@@ -232,6 +232,20 @@ final class MemoryWaitTimeoutTest {
   }
 
   @Test
+  void aPinningWriteThatFitsIsServedWhenTheWriteBeforeItIsRefused() {
+    isCheckpointing = false;
+    pinnedBytes = 2 * MAX_BYTES;
+    await("large", MAX_BYTES / 2);
+    evictor.await(100, false, true, recordEnd("pinning"));
+    pinnedBytes = MAX_BYTES * 3 / 4;
+
+    step();
+    step();
+
+    assertThat(ended).containsExactlyInAnyOrder("large refused at 5000", "pinning served at 5000");
+  }
+
+  @Test
   void bulkLoadsThenPinningWritesThenAllOthersAreRefusedOnePeriodApart() {
     isCheckpointing = false;
     pinnedBytes = 2 * MAX_BYTES;
