@@ -14,7 +14,8 @@ public interface MemoryRoom {
         }
 
         @Override
-        public void await(long bytes, boolean isCollection, ColdLoader.Completion completion) {
+        public void await(
+            long bytes, boolean isCollection, boolean isPinning, ColdLoader.Completion completion) {
           completion.done(null);
         }
       };
@@ -34,14 +35,13 @@ public interface MemoryRoom {
 
   /// Waits until there is room; `completion` hears of it, or that there will be none, on any
   /// thread.
-  void await(long bytes, boolean isCollection, ColdLoader.Completion completion);
-
-  /// The same for a request that may pin data.
   ///
   /// @param isPinning see [ColdReads#pinsData]; such a request is refused before other writes,
   ///   because its own data may be what fills memory
-  default void await(
-      long bytes, boolean isCollection, boolean isPinning, ColdLoader.Completion completion) {
-    await(bytes, isCollection, completion);
+  void await(long bytes, boolean isCollection, boolean isPinning, ColdLoader.Completion completion);
+
+  /// The same for a request that pins no data.
+  default void await(long bytes, boolean isCollection, ColdLoader.Completion completion) {
+    await(bytes, isCollection, false, completion);
   }
 }

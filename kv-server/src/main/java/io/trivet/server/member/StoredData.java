@@ -180,11 +180,6 @@ final class StoredData implements NodeData {
       }
 
       @Override
-      public void await(long bytes, boolean isCollection, ColdLoader.Completion completion) {
-        storage.awaitMemory(bytes, isCollection, completion::done);
-      }
-
-      @Override
       public void await(
           long bytes, boolean isCollection, boolean isPinning, ColdLoader.Completion completion) {
         storage.evictor().await(bytes, isCollection, isPinning, completion::done);

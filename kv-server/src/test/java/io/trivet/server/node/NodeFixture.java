@@ -629,21 +629,16 @@ public final class NodeFixture implements AutoCloseable {
       }
 
       @Override
-      public void await(long bytes, boolean isCollection, ColdLoader.Completion completion) {
-        onMemoryWait.accept(bytes);
-        if (bytes > roomBytes && bytes <= mostRoomBytes) {
-          roomBytes = bytes;
-        }
-        completion.done(isFor(bytes, isCollection) ? null : new MemoryFullException(bytes));
-      }
-
-      @Override
       public void await(
           long bytes, boolean isCollection, boolean isPinning, ColdLoader.Completion completion) {
         if (isPinning) {
           hasPinnedWhileWaiting = true;
         }
-        await(bytes, isCollection, completion);
+        onMemoryWait.accept(bytes);
+        if (bytes > roomBytes && bytes <= mostRoomBytes) {
+          roomBytes = bytes;
+        }
+        completion.done(isFor(bytes, isCollection) ? null : new MemoryFullException(bytes));
       }
     };
   }

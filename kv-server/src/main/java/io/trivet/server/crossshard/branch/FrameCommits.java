@@ -50,8 +50,9 @@ public final class FrameCommits implements FrameRunner {
   }
 
   @Override
-  public void awaitRoom(NoRoomException need, Consumer<@Nullable IOException> done) {
-    services.memoryRoom().await(need.bytes(), need.isCollection(), done::accept);
+  public void awaitRoom(
+      NoRoomException need, boolean isPinning, Consumer<@Nullable IOException> done) {
+    services.memoryRoom().await(need.bytes(), need.isCollection(), isPinning, done::accept);
   }
 
   @Override

@@ -147,7 +147,8 @@ final class FrameAppender {
       attempt(frame); // a cache can delete no key until this draft is applied
     } else {
       report(frame, Cause.LOAD);
-      runner.awaitRoom(NoRoomException.ofTransaction(0), _ -> thread.execute(() -> attempt(frame)));
+      runner.awaitRoom(
+          NoRoomException.ofTransaction(0), false, _ -> thread.execute(() -> attempt(frame)));
     }
   }
 
@@ -173,7 +174,10 @@ final class FrameAppender {
       return;
     } catch (NoRoomException need) {
       reportLoad(frame);
-      runner.awaitRoom(need, failure -> thread.after(FIRST_RETRY_NS, () -> loaded(frame, failure)));
+      runner.awaitRoom(
+          need,
+          !frame.kept.isEmpty(),
+          failure -> thread.after(FIRST_RETRY_NS, () -> loaded(frame, failure)));
       return;
     } catch (SlotTakenException _) {
       retryLater(frame, Cause.SCRIPT);

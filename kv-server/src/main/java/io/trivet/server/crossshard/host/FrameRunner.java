@@ -25,8 +25,9 @@ public interface FrameRunner {
 
   /// Has eviction make room in memory.
   ///
+  /// @param isPinning whether the frame keeps keys in memory meanwhile; then it is refused first
   /// @param done gets null if there is room; on any thread
-  void awaitRoom(NoRoomException need, Consumer<@Nullable IOException> done);
+  void awaitRoom(NoRoomException need, boolean isPinning, Consumer<@Nullable IOException> done);
 
   /// Loads keys from disk.
   ///

@@ -44,6 +44,7 @@ final class FrameAppenderTest implements FrameRunner, AgentScheduler {
   private final SimWorld world = new SimWorld(0);
   private final ArrayDeque<RuntimeException> obstacles = new ArrayDeque<>();
   private final ArrayDeque<Consumer<@Nullable IOException>> waits = new ArrayDeque<>();
+  private final List<Boolean> pinningWaits = new ArrayList<>();
   private final List<Long> appended = new ArrayList<>();
   private final WriteStalls stalls = new WriteStalls(world::nowNs);
   private Storage storage;
@@ -113,6 +114,22 @@ final class FrameAppenderTest implements FrameRunner, AgentScheduler {
 
     waits.remove().accept(null);
     assertAppendedOnce();
+  }
+
+  @Test
+  void saysWhetherItPinsKeysWhileItWaitsForMemory() {
+    ColdKey cold = new Residence(storage.keyspace()).coldKey(0, 0, Bytes.utf8("key"), true);
+    obstacles.add(NoRoomException.ofTransaction(1 << 20));
+    obstacles.add(new ColdMissException(cold));
+    obstacles.add(NoRoomException.ofTransaction(1 << 20));
+    appender.append(DECISION, appended::add);
+    for (int i = 0; i < 3; i++) {
+      assertWaiting();
+      waits.remove().accept(null);
+    }
+
+    assertAppendedOnce();
+    assertThat(pinningWaits).containsExactly(false, true);
   }
 
   @Test
@@ -187,7 +204,9 @@ final class FrameAppenderTest implements FrameRunner, AgentScheduler {
   }
 
   @Override
-  public void awaitRoom(NoRoomException need, Consumer<@Nullable IOException> done) {
+  public void awaitRoom(
+      NoRoomException need, boolean isPinning, Consumer<@Nullable IOException> done) {
+    pinningWaits.add(isPinning);
     waits.add(done);
   }
 
