@@ -62,6 +62,11 @@ final class PrimaryReturns {
     boolean lacksValues;
     int attempts;
     long attemptNs;
+
+    /// The id of the last open operation, and how many of the attempts it has requested.
+    long operation;
+
+    int operationAttempts;
   }
 
   PrimaryReturns(ClusterTable table) {
@@ -149,6 +154,7 @@ final class PrimaryReturns {
     }
     if (shard.wantedPrimary().equals(facts.primary()) && nowNs - history.attemptNs > LASTED_NS) {
       history.attempts = 0;
+      history.operationAttempts = 0;
     }
   }
 
@@ -186,22 +192,31 @@ final class PrimaryReturns {
       long nowNs) {
     NodeId preferred = intent.preferredPrimary();
     Operation open = map.openOperation();
+    boolean isRequested =
+        open != null
+            && preferred != null
+            && open.running().contains(new Move.Primary(hosted.number, preferred));
+    if (open != null && open.id() != history.operation) {
+      history.operation = open.id();
+      history.operationAttempts = 0;
+    }
     return new Candidate(
         hosted.number,
         hosted.committed,
         intent,
         status.preferredInSyncMs(),
-        history.attempts,
+        isRequested ? history.operationAttempts : history.attempts,
         history.attempts == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNs - history.attemptNs),
         preferred == null || !table.wantsPrimary(preferred, hosted.number),
-        open != null
-            && preferred != null
-            && open.running().contains(new Move.Primary(hosted.number, preferred)));
+        isRequested);
   }
 
   private void handBack(Candidate chosen, GroupAccess group, long nowNs) {
     History history = Objects.requireNonNull(histories.get(chosen.shard()));
     history.attempts++;
+    if (chosen.isRequested()) {
+      history.operationAttempts++;
+    }
     history.attemptNs = nowNs;
     NodeId to = chosen.intent().preferredPrimary();
     FailoverControl.Answer answer =

@@ -9,9 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.agent.RosterStatus;
+import io.trivet.raft.group.RosterStep;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.Goal;
 import io.trivet.raft.map.MapShard;
+import io.trivet.raft.map.Move;
+import io.trivet.raft.map.Operation;
 import io.trivet.server.cluster.ClusterTable;
+import io.trivet.server.cluster.Served;
 import io.trivet.server.cluster.host.StoredMember.Data;
 import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.config.GroupMember;
@@ -26,15 +31,20 @@ import io.trivet.server.view.ServingState;
 import io.trivet.server.view.SingleNode;
 import io.trivet.storage.time.SettableClock;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// When the preferred node n1 asks for its primary.
+/// When the preferred node n1 asks for its primary, and when n2 returns it.
 final class PrimaryReturnsTest {
   private final PrimaryReturns returns =
       new PrimaryReturns(new ClusterTable(N1, new SettableClock()));
   private final HostedShard shard = new HostedShard(1, null);
   private final Copy copy = new Copy();
+  private final ClusterTable tableOfN2 = new ClusterTable(N2, new SettableClock());
+  private final PrimaryReturns returnsOfN2 = new PrimaryReturns(tableOfN2);
   private int unreadableShard;
 
   @Test
@@ -77,15 +87,82 @@ final class PrimaryReturnsTest {
     assertThat(wanted(FIRST, N2, 2, false)).isEmpty();
   }
 
+  @Test
+  void rebalanceIsNotDelayedByEarlierReturns() {
+    assertThat(beginsFailover(ACTIVE, 0)).isTrue();
+    for (int second = 1; second <= 8; second++) {
+      assertThat(beginsFailover(rebalancing(second), second)).as("number " + second).isTrue();
+    }
+  }
+
+  @Test
+  void rebalanceBacksOffAfterItsOwnAttempts() {
+    assertThat(beginsFailover(rebalancing(1), 0)).isTrue();
+    assertThat(beginsFailover(rebalancing(2), 0)).isTrue();
+
+    assertThat(IntStream.range(0, 15).filter(second -> beginsFailover(rebalancing(2), second)))
+        .containsExactly(2, 6, 14);
+  }
+
+  @Test
+  void automaticReturnStillCountsTheAttemptsOfRebalances() {
+    assertThat(beginsFailover(rebalancing(1), 0)).isTrue();
+    assertThat(beginsFailover(rebalancing(2), 0)).isTrue();
+
+    assertThat(beginsFailover(ACTIVE, 119)).isFalse();
+    assertThat(beginsFailover(ACTIVE, 120)).isTrue();
+  }
+
+  /// A map whose open operation waits for n1 to be primary.
+  private static ClusterMap rebalancing(long id) {
+    List<Move> moves = List.of(new Move.Primary(1, N1));
+    return new ClusterMap(
+        ACTIVE.clusterId(),
+        ACTIVE.version(),
+        true,
+        ACTIVE.keepers(),
+        ACTIVE.wantedKeepers(),
+        ACTIVE.nodes(),
+        List.of(),
+        ACTIVE.copies(),
+        ACTIVE.lastShard(),
+        ACTIVE.shards(),
+        List.of(),
+        List.of(),
+        List.of(),
+        new Operation(
+            id, new Goal.Rebalance(), "admin", 0, Operation.Status.RUNNING, moves, List.of(), 0, 0),
+        ACTIVE.settings());
+  }
+
+  /// Whether the primary n2 hands over to n1, which asks for it and has been in sync for a minute.
+  private boolean beginsFailover(ClusterMap map, int second) {
+    tableOfN2.heard(N1, new Served(List.of(), List.of(1), List.of(1)));
+    host(map, N2, N2, 2, false);
+    shard.committed = Rosters.config(Rosters.FOUNDING, N2, N1);
+    copy.status =
+        new RosterStatus(
+            shard.committed.shard(), true, new RosterStep.Done(), 60_000, 1, CommitPolicy.DEFAULT);
+    int before = copy.begunFailovers;
+    returnsOfN2.look(map, List.of(shard), true, _ -> true, TimeUnit.SECONDS.toNanos(second));
+    return copy.begunFailovers > before;
+  }
+
   private List<Integer> wanted(ClusterMap map, NodeId primary, int epoch, boolean isPlanned) {
-    shard.spec = MemberSpec.of(map, map.shard(1), N1, new StoredMember(0, Data.PRESENT, 0));
+    host(map, N1, primary, epoch, isPlanned);
+    returns.look(map, List.of(shard), true, number -> number != unreadableShard, 0);
+    return returns.wanted();
+  }
+
+  private void host(ClusterMap map, NodeId self, NodeId primary, int epoch, boolean isPlanned) {
+    shard.spec = MemberSpec.of(map, map.shard(1), self, new StoredMember(0, Data.PRESENT, 0));
     shard.member = copy;
     List<GroupMember> members = shard.spec.members();
     copy.facts =
         new GroupFacts(
             new GroupSettings(
                 "g",
-                members.getFirst(),
+                members.get(self.equals(N1) ? 0 : 1),
                 members,
                 CommitPolicy.DEFAULT,
                 1,
@@ -93,7 +170,7 @@ final class PrimaryReturnsTest {
                 1,
                 Bootstrap.GROUP,
                 0),
-            primary.equals(N1) ? GroupFacts.Role.PRIMARY : GroupFacts.Role.STANDBY,
+            primary.equals(self) ? GroupFacts.Role.PRIMARY : GroupFacts.Role.STANDBY,
             epoch,
             primary,
             true,
@@ -104,14 +181,15 @@ final class PrimaryReturnsTest {
             GroupFacts.Link.NONE,
             GroupFacts.Failover.NONE,
             new GroupFacts.PrimaryChange(epoch, null, primary, 0, isPlanned, false));
-    returns.look(map, List.of(shard), true, number -> number != unreadableShard, 0);
-    return returns.wanted();
   }
 
-  /// A running copy that only shows its facts.
-  private static final class Copy implements MemberRunner.RunningMember, GroupAccess {
+  /// A running copy that only shows its facts, and counts planned failovers.
+  private static final class Copy
+      implements MemberRunner.RunningMember, GroupAccess, FailoverControl {
     private final SingleNode rest = new SingleNode();
     private GroupFacts facts;
+    private @Nullable RosterStatus status;
+    private int begunFailovers;
 
     @Override
     public GroupFacts facts() {
@@ -132,7 +210,23 @@ final class PrimaryReturnsTest {
 
     @Override
     public FailoverControl failovers() {
-      return rest;
+      return this;
+    }
+
+    @Override
+    public Answer begin(Request request) {
+      begunFailovers++;
+      return Answer.BEGUN;
+    }
+
+    @Override
+    public Answer beginFromAnywhere(Consumer<@Nullable String> told) {
+      return Answer.BUSY;
+    }
+
+    @Override
+    public boolean abort() {
+      return false;
     }
 
     @Override
@@ -152,7 +246,7 @@ final class PrimaryReturnsTest {
 
     @Override
     public @Nullable RosterStatus rosterStatus() {
-      return null;
+      return status;
     }
 
     @Override
