@@ -113,6 +113,16 @@ final class PrimaryReturnsTest {
     assertThat(beginsFailover(ACTIVE, 120)).isTrue();
   }
 
+  @Test
+  void longRebalanceReturnsThePrimaryAgainAfterAReturnHasLasted() {
+    assertThat(beginsFailover(rebalancing(1), 0)).isTrue();
+    copy.status = null;
+    host(rebalancing(1), N2, N1, 3, true);
+    returnsOfN2.look(rebalancing(1), List.of(shard), true, _ -> true, TimeUnit.MINUTES.toNanos(11));
+
+    assertThat(beginsFailover(rebalancing(1), 12 * 60)).isTrue();
+  }
+
   /// A map whose open operation waits for n1 to be primary.
   private static ClusterMap rebalancing(long id) {
     List<Move> moves = List.of(new Move.Primary(1, N1));
