@@ -24,7 +24,7 @@ public final class PrimaryReturnRule {
   /// @param inSyncMs for how long the preferred copy has been in sync without interruption
   /// @param attempts to return this primary since the preferred copy last kept the role; if the
   ///   return is requested, only those of that operation
-  /// @param sinceAttemptMs the time since the last of them
+  /// @param sinceAttemptMs the time since the last attempt
   /// @param isSuspended whether the preferred node does not ask for the primary (ADR 0063)
   /// @param isRequested whether a running operation waits for this return
   public record Candidate(

@@ -63,9 +63,10 @@ final class PrimaryReturns {
     int attempts;
     long attemptNs;
 
-    /// The id of the last open operation, and how many of the attempts it has requested.
+    /// The id of the last open operation.
     long operation;
 
+    /// How many of the attempts that operation has requested.
     int operationAttempts;
   }
 
