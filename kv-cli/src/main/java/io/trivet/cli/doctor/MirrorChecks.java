@@ -42,7 +42,7 @@ final class MirrorChecks {
         }
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   /// The lag of the slowest link; NaN without links.

@@ -111,7 +111,7 @@ public record RecoverySurvey(
                 names(fields, "copies"),
                 "1".equals(fields.get("unfinished_split"))));
       }
-      return found;
+      return List.copyOf(found);
     } catch (IOException goneOrOlder) {
       return List.of();
     }

@@ -280,7 +280,7 @@ final class Dialect {
     if (trims) {
       commands.addAll(repeats ? one("EVAL", TRIM_FULLY, 1, key, trim) : one("XTRIM", key, trim));
     }
-    return commands;
+    return List.copyOf(commands);
   }
 
   private static List<Request> one(Object... words) {

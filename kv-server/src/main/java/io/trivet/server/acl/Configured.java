@@ -1,6 +1,6 @@
 package io.trivet.server.acl;
 
-/// What a node's next start would read of users: its `aclfile` or `user` lines, and its
+/// What a node's next start would read of users: its `aclfile` or user directives, and its
 /// `requirepass`. A cluster compares the fingerprints with those it has recorded to tell an edited
 /// configuration from a stale one (ADR-0046).
 ///

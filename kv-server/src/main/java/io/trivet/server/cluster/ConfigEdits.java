@@ -9,6 +9,7 @@ import io.trivet.storage.frame.MetadataFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -81,7 +82,7 @@ final class ConfigEdits {
     if (!isComplete) {
       edits.keySet().removeAll(ADDED_LATER);
     }
-    return edits;
+    return Collections.unmodifiableMap(edits);
   }
 
   /// Reads the configuration again after CONFIG REWRITE, whose changes are not edits.

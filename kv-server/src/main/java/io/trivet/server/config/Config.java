@@ -329,7 +329,7 @@ public final class Config {
     rewrite(get(SecurityOptions.USER));
   }
 
-  /// The same with other `user` lines than those of the start.
+  /// The same with other user directives than those of the start.
   public void rewrite(List<List<String>> users) throws ConfigRewriteException {
     synchronized (lock) {
       if (file == null) {

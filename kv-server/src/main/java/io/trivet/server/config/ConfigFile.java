@@ -96,7 +96,7 @@ final class ConfigFile {
     }
     files.removeIf(Files::isDirectory);
     files.sort(null);
-    return files;
+    return List.copyOf(files);
   }
 
   private static boolean hasPattern(String name) {

@@ -120,7 +120,8 @@ final class RedisLibrary {
         command.add(Float64Text.formatBytes(lua.number(i) + 0.0));
       } else {
         replies.pushError("ERR Lua redis lib command arguments must be strings or integers");
-        return List.of();
+        command.clear();
+        return command;
       }
     }
     lua.setTop(0);

@@ -21,6 +21,7 @@ final class WrittenShards {
   }
 
   /// A request is about to follow a route.
+  @SuppressWarnings("IfChainToSwitch") // a pattern switch is slower, and every write comes here
   void add(
       Route route, CommandSpec spec, Request request, Transaction transaction, ClusterFacts facts) {
     if (!RoleRules.mayWrite(spec, transaction)) {

@@ -63,7 +63,7 @@ final class DependencyReader implements AutoCloseable {
     } catch (CorruptEffectException _) {
       // The replay refuses this frame, unless the restore omits it.
     }
-    return found;
+    return List.copyOf(found);
   }
 
   @Override

@@ -100,7 +100,7 @@ record BlobCatalog(List<Entry> files) {
       start = Arrays.copyOf(last, last.length + 1);
     }
     addRange(start, to, bounds);
-    return bounds;
+    return List.copyOf(bounds);
   }
 
   private static void addRange(byte[] from, byte[] to, List<byte[]> bounds) {

@@ -42,7 +42,7 @@ record LostKeys(TieredCopy copy, Clock clock, TierLoop loop) {
             () -> copy.housekeeping().between(() -> visit(name, deletes, found)), () -> {});
       }
       if (found.stream().noneMatch(LostKey::isDeleted) || awaitCommit(epoch)) {
-        return found;
+        return List.copyOf(found);
       }
     } catch (IOException e) {
       if (found.stream().noneMatch(LostKey::isDeleted)) { // otherwise their names must be reported

@@ -99,7 +99,7 @@ final class Progress {
         found.add(new Obstacle(move.shard(), reason));
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   private static @Nullable String stall(Move move, ShardReport report) {

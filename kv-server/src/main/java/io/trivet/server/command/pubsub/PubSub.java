@@ -128,7 +128,7 @@ final class PubSub {
     }
     Set<Bytes> union = new LinkedHashSet<>(all);
     remote(session, cluster).addNames(kind, cluster.facts()::isHeard, union);
-    return union;
+    return List.copyOf(union);
   }
 
   private static RemoteSubscriptions remote(SessionAccess session, ClusterAccess cluster) {

@@ -45,11 +45,12 @@ final class Planner {
   /// What a call is known to reserve, whatever the data are.
   static List<Claim> claims(Call call, HomeShard home) {
     CommandSpec spec = call.spec();
-    if (spec.strategy() == ShardStrategy.Plain.WHOLE_SHARDS) {
-      return List.of(new Claim.Shard(spec.has(CommandFlag.WRITE)));
-    }
     List<Claim> claims = new ArrayList<>();
-    UsedKey.of(call, home.databases()).forEach(key -> claims.add(key.claim()));
+    if (spec.strategy() == ShardStrategy.Plain.WHOLE_SHARDS) {
+      claims.add(new Claim.Shard(spec.has(CommandFlag.WRITE)));
+    } else {
+      UsedKey.of(call, home.databases()).forEach(key -> claims.add(key.claim()));
+    }
     return claims;
   }
 
