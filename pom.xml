@@ -34,40 +34,38 @@
     <!-- Fixed, so that two builds of one commit give the same bytes. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
-    <netty.version>4.2.18.Final</netty.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <lua.version>4.0.2</lua.version>
-    <micrometer.version>1.17.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <aws-client.version>0.1.24</aws-client.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.34</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <redis-replicator.version>3.11.0</redis-replicator.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
 
     <jraft.version>1.4.1</jraft.version>
-    <protobuf.version>3.25.5</protobuf.version>
+    <protobuf.version>3.25.9</protobuf.version>
 
-    <!-- The newest line that Jazzer's engine runs with. -->
-    <junit.version>5.13.4</junit.version>
-    <assertj.version>3.27.6</assertj.version>
+    <junit.version>6.1.3</junit.version>
+    <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <jedis.version>8.0.2</jedis.version>
-    <lettuce.version>7.7.0.RELEASE</lettuce.version>
-    <redisson.version>4.8.0</redisson.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <redisson.version>4.9.0</redisson.version>
     <spring-session.version>4.2.0</spring-session.version>
-    <json.version>20260719</json.version>
-    <snakeyaml.version>2.6</snakeyaml.version>
+    <json.version>20261213</json.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <jmh.version>1.37</jmh.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
-    <!-- Before 3.6 it loads test classes in Maven's own JVM if forkCount > 1, which fails on Java 17. -->
-    <surefire.version>3.6.1</surefire.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <surefire.version>3.7.0</surefire.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- Fields that picocli sets before a command runs. -->
     <nullaway.injected>picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand,picocli.CommandLine.Mixin,picocli.CommandLine.ArgGroup,picocli.CommandLine.Option,picocli.CommandLine.Parameters</nullaway.injected>
     <!-- The highest JIT tier of the javac that lints. The largest module raises it. -->
@@ -380,11 +378,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <release>${java.release}</release>
             <showWarnings>true</showWarnings>
@@ -458,8 +456,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <!-- From 3.4 on it names the JDK of Maven in the manifest; one source shall give the same bytes. -->
-          <version>3.3.0</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -480,15 +477,15 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
           <executions>
             <execution>
               <id>native</id>
@@ -529,7 +526,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.3.0</version>
         <executions>
           <execution>
             <goals>
@@ -546,7 +543,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -556,7 +553,7 @@
               <rules>
                 <dependencyConvergence/>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <bannedDependencies>
                   <excludes>
@@ -692,7 +689,7 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <version>3.12.0</version>
             <configuration>
               <java>
                 <googleJavaFormat>

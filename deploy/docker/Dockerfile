@@ -2,7 +2,7 @@
 # Works with BuildKit and with the classic builder.
 
 # JDK 25 and Maven, on a Linux with glibc.
-ARG BUILD_BASE=maven:3.9-eclipse-temurin-25
+ARG BUILD_BASE=maven:3.10-eclipse-temurin-25
 # Any Linux with glibc, libstdc++ and bash.
 ARG BASE=debian:stable-slim
 

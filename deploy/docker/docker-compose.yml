@@ -52,7 +52,7 @@ services:
       context: ../..
       dockerfile: deploy/docker/Dockerfile
       args:
-        BUILD_BASE: ${TRIVET_BUILD_BASE:-maven:3.9-eclipse-temurin-25}
+        BUILD_BASE: ${TRIVET_BUILD_BASE:-maven:3.10-eclipse-temurin-25}
         BASE: ${TRIVET_BASE:-debian:stable-slim}
     command:
       - --node-id=n1

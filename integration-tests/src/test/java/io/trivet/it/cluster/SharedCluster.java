@@ -40,7 +40,7 @@ abstract class SharedCluster {
           context
               .getRoot()
               .getStore(ExtensionContext.Namespace.GLOBAL)
-              .getOrComputeIfAbsent(Running.class);
+              .computeIfAbsent(Running.class);
       running.nodes.awaitWhole();
       ((SharedCluster) context.getRequiredTestInstance()).nodes = running.nodes;
     }

@@ -31,7 +31,7 @@ final class SharedGroup implements ParameterResolver {
     return context
         .getRoot()
         .getStore(NAMESPACE)
-        .getOrComputeIfAbsent(Started.class, _ -> Started.inATemporaryFolder(), Started.class)
+        .computeIfAbsent(Started.class, _ -> Started.inATemporaryFolder(), Started.class)
         .group();
   }
 
