@@ -512,7 +512,6 @@ public final class Listener implements AutoCloseable {
     protected void initChannel(Channel channel) {
       // Not by the bootstrap, which warns each time that the JDK's Unix sockets lack it.
       channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-      HalfClosedWatch.keep(channel);
       if (admit(channel)) {
         var _ = open(channel);
       }
