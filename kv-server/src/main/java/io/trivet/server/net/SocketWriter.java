@@ -24,6 +24,7 @@ final class SocketWriter implements ClientSocket {
   private final @Nullable Socket bareSocket; // null if all has to go through the channel
   private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>(0);
   private long waitingBytes;
+  private int lastWriteBytes;
   private boolean closesWhenSent;
   private boolean isClosed;
 
@@ -61,7 +62,12 @@ final class SocketWriter implements ClientSocket {
   @Override
   public long unsentBytes() {
     ChannelOutboundBuffer handedOver = channel.unsafe().outboundBuffer();
-    return waitingBytes + (handedOver == null ? 0 : handedOver.totalPendingWriteBytes());
+    if (handedOver == null) {
+      return waitingBytes;
+    }
+    // TLS counts a buffer down as it encrypts it, but frees it only at its end.
+    int heldBytes = handedOver.isWritable() ? 0 : lastWriteBytes;
+    return waitingBytes + Math.max(heldBytes, handedOver.totalPendingWriteBytes());
   }
 
   @Override
@@ -105,6 +111,7 @@ final class SocketWriter implements ClientSocket {
   private void send(ByteBuf bytes) {
     bytes.skipBytes(sendAtOnce(bytes));
     if (bytes.isReadable()) {
+      lastWriteBytes = bytes.readableBytes();
       var _ = channel.writeAndFlush(bytes, channel.voidPromise());
     } else {
       bytes.release();

@@ -3,11 +3,18 @@ package io.trivet.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.trivet.raft.jraft.TestAuthority;
 import io.trivet.server.config.Transport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -60,6 +67,38 @@ final class SocketWriterTest {
       read.writeBytes(reader.getInputStream().readNBytes(large.length - read.size()));
       assertThat(read.toByteArray()).isEqualTo(large);
       assertThat(reader.getInputStream().readAllBytes()).containsExactly('!');
+    }
+  }
+
+  @Test
+  void largeTlsReplyCountsInFullWhileItsBufferIsHeld() throws Exception {
+    TestAuthority.Issued issued = TestAuthority.named("ca").issue("localhost");
+    var server =
+        (JdkSslContext)
+            SslContextBuilder.forServer(issued.key(), issued.certificate())
+                .sslProvider(SslProvider.JDK)
+                .build();
+    Channel channel = connect();
+    channel.config().setWriteBufferWaterMark(WriteBufferWaterMark.DEFAULT);
+    SslContext client =
+        SslContextBuilder.forClient()
+            .trustManager(issued.certificate())
+            .endpointIdentificationAlgorithm(null)
+            .build();
+    channel.pipeline().addFirst(client.newHandler(channel.alloc()));
+    SocketWriter writer = new SocketWriter(channel, false);
+    int length = 2 * MORE_THAN_A_SOCKET_HOLDS;
+    ByteBuf reply = Unpooled.directBuffer(length).writeZero(length);
+    try (Socket reader =
+        server.context().getSocketFactory().createSocket(readers.accept(), null, true)) {
+      loop.submit(() -> writer.write(reply)).sync();
+
+      reader.getInputStream().skipNBytes(length / 8);
+      assertThat(reply.refCnt()).as("the buffer is held").isPositive();
+      assertThat(loop.submit(writer::unsentBytes).get()).isGreaterThanOrEqualTo(length);
+
+      reader.getInputStream().skipNBytes(length - length / 8);
+      assertThat(loop.submit(writer::unsentBytes).get()).isZero();
     }
   }
 
