@@ -73,8 +73,11 @@ public final class Tls {
     return new Tls(((JdkSslContext) builder.build()).context(), "", 0);
   }
 
+  /// Netty skips certificates with OpenSSL's other labels, which earlier releases accept.
   private static InputStream text(Path file) throws IOException {
-    return new ByteArrayInputStream(SecretFile.readPem(file).getBytes(StandardCharsets.ISO_8859_1));
+    String pem =
+        SecretFile.readPem(file).replaceAll("(BEGIN|END) (?:TRUSTED|X509) CERT", "$1 CERT");
+    return new ByteArrayInputStream(pem.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   /// 0 if TLS is required. Otherwise it is tried this far above each plain-text port.

@@ -17,6 +17,8 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The keys and certificates that the tools accept.
 @Timeout(30)
@@ -41,6 +43,19 @@ final class TlsClientTest {
     assertThat(clientName(tls, wildcard, "a.kv.test")).isEqualTo("CN=test");
     assertThatThrownBy(() -> clientName(tls, wildcard, "a.b.kv.test"))
         .hasMessageContaining("a.b.kv.test");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TRUSTED CERTIFICATE", "X509 CERTIFICATE"})
+  void acceptsOpenSslsOtherLabelsInACaFile(String label) throws Exception {
+    TestAuthority authority = TestAuthority.named("ca");
+    Path file = directory.resolve("ca.crt");
+    authority.write(file);
+    Files.writeString(file, Files.readString(file).replace("CERTIFICATE", label));
+
+    Tls tls = Tls.of(file, KEYS.resolve("rsa.crt"), KEYS.resolve("rsa-pkcs1.key"));
+
+    assertThat(clientName(tls, authority.issue("kv.test"), "kv.test")).isEqualTo("CN=test");
   }
 
   /// Connects to a server on the loopback, which the client takes for that host.
