@@ -25,6 +25,9 @@ final class RocksSettings implements AutoCloseable {
 
   private static final int BLOOM_BITS = 10;
 
+  /// Pinned, because RocksDB's default can rise. Older nodes read these tables in an upgrade.
+  private static final int TABLE_FORMAT = 7;
+
   /// A cold key costs the reading of a block; twice the size would spare a twentieth of the disk.
   static final long BLOCK_BYTES = 4 << 10;
 
@@ -158,6 +161,7 @@ final class RocksSettings implements AutoCloseable {
   /// than a division: the whole filter of a million rows would be read anew for each row.
   private BlockBasedTableConfig tables(Cache blocks) {
     return new BlockBasedTableConfig()
+        .setFormatVersion(TABLE_FORMAT)
         .setBlockCache(blocks)
         .setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true)
