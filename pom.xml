@@ -48,6 +48,7 @@
     <jspecify.version>1.0.1</jspecify.version>
 
     <jraft.version>1.4.1</jraft.version>
+    <!-- SOFAJRaft's generated classes need Protobuf 3. -->
     <protobuf.version>3.25.9</protobuf.version>
 
     <junit.version>6.1.3</junit.version>
