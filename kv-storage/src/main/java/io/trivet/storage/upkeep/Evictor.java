@@ -218,8 +218,10 @@ public final class Evictor implements ReadRoom {
   /// negative or 0 if there is not.
   public long excessBytes() {
     long limit = limitBytes();
+    // A script can grow or be rolled back meanwhile, so its overdraft is read before and after.
+    long overdraft = grantedOverdraft(limit);
     long used = presentBytes() - keyspace.nativePages().deferredBytes();
-    used -= Math.clamp(used - limit, 0, grantedOverdraft(limit));
+    used -= Math.clamp(used - limit, 0, Math.max(overdraft, grantedOverdraft(limit)));
     MemoryWaits.Wait next = waits.first();
     return next == null
         ? used - limit

@@ -131,6 +131,60 @@ class DeletionsTest {
     }
   }
 
+  /// A script changes memory and its overdraft on another thread, here at each of the step's
+  /// readings of memory in turn.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void evictsNothingForAScriptThatEndsOrGrowsDuringAStep(boolean isRolledBack) throws IOException {
+    try (SimCheckpoint node = filled();
+        OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
+      for (int reading = 1; ; reading++) {
+        RunningScript script = new RunningScript(keyspace(node), reading, isRolledBack);
+        new Deletions(keyspace(node), txn, node.log(), script.evictor, () -> 0)
+            .step(new SplittableRandom(7), node.clock.wallMs());
+        assertThat(keyspace(node).evictedKeys()).as("at reading %d", reading).isZero();
+        if (script.readingsLeft > 0) {
+          assertThat(reading).as("readings in a step").isGreaterThan(2);
+          return;
+        }
+      }
+    }
+  }
+
+  /// Has added 6 MiB to the 5 MiB of a cache of 8 MiB. It is rolled back after a reading of memory,
+  /// or adds as much again before one.
+  private static final class RunningScript {
+    private static final long ADDED_BYTES = 6 << 20;
+
+    private final Evictor evictor;
+    private final boolean isRolledBack;
+    private long usedBytes = (5 << 20) + ADDED_BYTES;
+    private int readingsLeft;
+
+    RunningScript(Keyspace keyspace, int reading, boolean isRolledBack) {
+      this.isRolledBack = isRolledBack;
+      this.readingsLeft = reading;
+      this.evictor =
+          new Evictor(
+              keyspace, this::read, 0, MemoryBudget.unlimited().share(), () -> {}, () -> false);
+      evictor.options(
+          HousekeepingOptions.defaults()
+              .withMaxMemoryBytes(8 << 20)
+              .withPolicy(EvictionPolicy.ALLKEYS_LRU));
+      evictor.overdraw(ADDED_BYTES);
+    }
+
+    private long read() {
+      long before = usedBytes;
+      if (--readingsLeft == 0) {
+        long change = isRolledBack ? -ADDED_BYTES : ADDED_BYTES;
+        usedBytes += change;
+        evictor.overdraw(change);
+      }
+      return isRolledBack ? before : usedBytes;
+    }
+  }
+
   @Test
   void deletesWhatIsUsedLeastOften() throws IOException {
     try (SimCheckpoint node = new SimCheckpoint()) {
