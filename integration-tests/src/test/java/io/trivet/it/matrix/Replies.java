@@ -22,6 +22,8 @@ final class Replies {
 
   private static final Pattern OVER_LIMIT =
       Pattern.compile("\\bOOM |too large|too much data|needs more memory than");
+  private static final Pattern INTERRUPTED =
+      Pattern.compile("was rolled back: it (ran|read from disk) too long");
   private static final Pattern UNAVAILABLE = Pattern.compile("SHARDDOWN|CLUSTERDOWN|LOADING");
 
   private Replies() {}
@@ -81,6 +83,10 @@ final class Replies {
       // The table of LCS grows with the product of both lengths.
       return scenario.exceedsMemory()
           || (command.name().equals("lcs") && scenario.data() != Data.SMALL);
+    }
+    if (INTERRUPTED.matcher(reply.text()).find()) {
+      // A stop or a planned failover waits for a request for one second.
+      return scenario.event() != Event.NONE && scenario.data().isHeavy();
     }
     return scenario.event().stopsNode() && UNAVAILABLE.matcher(reply.text()).find();
   }
