@@ -47,6 +47,11 @@ public final class MemoryBudget {
   /// Giving memory back takes time, in which nobody allocates: it must be worth it.
   private static final int WORTH_SHARE = 32;
 
+  /// With less than this part of the machine free, a smaller growth is worth it.
+  private static final int NEARLY_FULL_SHARE = 16;
+
+  private static final int NEARLY_FULL_WORTH_SHARE = 256;
+
   /// Looks that one answer of the system serves while nothing changes and half of the machine is
   /// free. Asking it is most of what the storage does at rest.
   private static final int LOOKS_AT_REST = 16;
@@ -67,6 +72,7 @@ public final class MemoryBudget {
   private volatile long otherBytes;
   private volatile boolean isTight;
   private long knownBytes;
+  private long leastSinceTrimBytes;
   private int looksToSpare;
   private boolean areArenasLimited;
 
@@ -182,13 +188,22 @@ public final class MemoryBudget {
     }
     long unknown = present - knownBytes;
     isTight = present > machineBytes - machineBytes / FREE_SHARE;
+    leastSinceTrimBytes = Math.min(leastSinceTrimBytes, present);
     if (present <= machineBytes - machineBytes / LEAST_FREE_SHARE) {
       otherBytes = Math.max(plannedBytes, Math.min(unknown, otherBytes));
-    } else if (Math.max(unknown - otherBytes, process.freedBytes()) > machineBytes / WORTH_SHARE) {
+    } else if (Math.max(unknown - otherBytes, process.freedBytes()) > machineBytes / WORTH_SHARE
+        || isNearlyFullAndGrowing(present)) {
       process.trim();
-      unknown -= present - process.privateBytes();
+      leastSinceTrimBytes = process.privateBytes();
+      unknown -= present - leastSinceTrimBytes;
       otherBytes = Math.max(plannedBytes, unknown);
     }
+  }
+
+  /// Memory that was in use at the last trim may be free by now, which nothing but a trim shows.
+  private boolean isNearlyFullAndGrowing(long presentBytes) {
+    return presentBytes > machineBytes - machineBytes / NEARLY_FULL_SHARE
+        && presentBytes - leastSinceTrimBytes > machineBytes / NEARLY_FULL_WORTH_SHARE;
   }
 
   /// Whether less of the machine was free at the last look than is planned.

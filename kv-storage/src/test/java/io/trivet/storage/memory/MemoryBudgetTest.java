@@ -130,6 +130,24 @@ class MemoryBudgetTest {
     assertThat(budget.limitBytes(0, 0)).isEqualTo(planned);
   }
 
+  /// What was in use at the last trim may be free now, so growth does not show what a trim returns.
+  @Test
+  void nearlyFullMachineIsTrimmedAfterLittleGrowth() {
+    process.others = 1160;
+    budget.look(0);
+    process.others = 1100;
+    process.freed = 63;
+    budget.look(0);
+    assertThat(process.trims).as("too little growth").isEqualTo(1);
+    process.others = 1103;
+    budget.look(0);
+    assertThat(process.freed).isZero();
+
+    process.freed = 20;
+    budget.look(0);
+    assertThat(process.trims).as("more than a sixteenth is free").isEqualTo(2);
+  }
+
   @Test
   void slabsThatBecomeEmptyAreGivenBackThoughTheProcessDoesNotGrow() {
     long planned = budget.limitBytes(0, 0);
