@@ -123,7 +123,10 @@ public final class NodeProcess implements AutoCloseable {
     command.add(command.indexOf("-cp"), "-XX:+UseSerialGC"); // as Java chooses there
     command.addAll( // as in the launcher
         command.indexOf("-cp"),
-        List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
+        List.of(
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:ArchiveRelocationMode=0",
+            "-XX:-ShrinkHeapInSteps"));
     return command;
   }
 

@@ -104,10 +104,12 @@ final class LauncherTest {
 
   @ParameterizedTest
   @CsvSource({"-XX:MaxRAM=512m, true", "-XX:MaxRAM=768m, false", "'', false"})
-  void onlyASmallNodeMapsItsClassCacheInPlace(String options, boolean isInPlace) throws Exception {
+  void onlyASmallNodeGetsTheFlagsThatSaveMemory(String options, boolean isSmall) throws Exception {
     Process launcher =
         launch(installed("echo \"$*\""), folder.resolve("jdk"), "KV_JAVA_OPTS=" + options);
-    assertThat(output(launcher).contains("-XX:ArchiveRelocationMode=0")).isEqualTo(isInPlace);
+    String flags = output(launcher);
+    assertThat(flags.contains("-XX:ArchiveRelocationMode=0")).isEqualTo(isSmall);
+    assertThat(flags.contains("-XX:-ShrinkHeapInSteps")).isEqualTo(isSmall);
   }
 
   /// The JVM refuses to start with an initial heap above the user's maximum.

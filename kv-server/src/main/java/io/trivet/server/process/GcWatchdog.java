@@ -1,6 +1,8 @@
 package io.trivet.server.process;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.trivet.storage.memory.Native;
+import io.trivet.storage.memory.ProcessMemory;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -34,6 +36,8 @@ public final class GcWatchdog {
       new SerialHeapShrinker(
           Runtime.getRuntime().maxMemory(),
           () -> ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getCpuLoad());
+  private final SerialHeapPressure pressure =
+      new SerialHeapPressure(Machine.memoryBytes(), Machine.heapBytes());
   private long lastMs;
   private long lastPausedMs;
   private long lastFullCollections;
@@ -43,7 +47,8 @@ public final class GcWatchdog {
     this.lastMs = nowMs;
   }
 
-  /// Watches this JVM until the server has stopped, and drives its [SerialHeapShrinker].
+  /// Watches this JVM until the server has stopped, and drives its [SerialHeapShrinker] and
+  /// [SerialHeapPressure].
   public static void run(LongSupplier monotonicNs, CountDownLatch stopped) {
     GcWatchdog watchdog = new GcWatchdog(TimeUnit.NANOSECONDS.toMillis(monotonicNs.getAsLong()));
     List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
@@ -52,7 +57,9 @@ public final class GcWatchdog {
         if (watchdog.sample(collectors, monotonicNs.getAsLong())) {
           FatalError.haltForFullHeap();
         }
-        watchdog.shrinkSerialHeap(collectors);
+        collectors.stream()
+            .filter(collector -> collector.getName().equals(SERIAL_COLLECTOR))
+            .forEach(watchdog::shrinkSerialHeap);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -71,16 +78,25 @@ public final class GcWatchdog {
         TimeUnit.NANOSECONDS.toMillis(nowNs), pausedMs, fullCollections, oldPercent());
   }
 
-  private void shrinkSerialHeap(List<GarbageCollectorMXBean> collectors) {
-    for (GarbageCollectorMXBean collector : collectors) {
-      if (collector.getName().equals(SERIAL_COLLECTOR)
-          && shrinker.isDue(
-              lastMs, Runtime.getRuntime().totalMemory(), collector.getCollectionCount())) {
-        long beforeMs = collector.getCollectionTime();
-        MemoryRelease.shrinkHeap();
-        shrinker.collected(collector.getCollectionTime() - beforeMs);
-      }
+  private void shrinkSerialHeap(GarbageCollectorMXBean collector) {
+    if (shrinker.isDue(
+        lastMs, Runtime.getRuntime().totalMemory(), collector.getCollectionCount())) {
+      long beforeMs = collector.getCollectionTime();
+      MemoryRelease.shrinkHeap();
+      shrinker.collected(collector.getCollectionTime() - beforeMs);
+    } else if (pressure.isSmallMachine() && pressure.isDue(lastMs, usage(collector))) {
+      MemoryRelease.shrinkHeap();
+      ProcessMemory.OWN.trim();
+      pressure.collected(lastMs, usage(collector));
     }
+  }
+
+  private static SerialHeapPressure.Usage usage(GarbageCollectorMXBean collector) {
+    return new SerialHeapPressure.Usage(
+        ProcessMemory.OWN.privateBytes() - Native.allocatedBytes(),
+        ProcessMemory.OWN.heapBytes(),
+        oldPercent(),
+        collector.getCollectionCount());
   }
 
   private static long oldPercent() {

@@ -2,18 +2,26 @@ package io.trivet.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.storage.memory.ProcessMemory;
 import io.trivet.storage.time.SystemClock;
+import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// When a process counts as only collecting garbage.
+/// When a process counts as only collecting garbage, and when its garbage must make room.
 final class GcWatchdogTest {
   private final GcWatchdog watchdog = new GcWatchdog(0);
   private long nowMs;
@@ -57,23 +65,69 @@ final class GcWatchdogTest {
   void aJvmWithAFullHeapExitsAndSaysWhy(String collector, @TempDir Path directory)
       throws Exception {
     Path log = directory.resolve("log");
-    Process jvm =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx96m",
-                collector,
-                "-cp",
-                System.getProperty("java.class.path"),
-                FullHeap.class.getName())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
+    Process jvm = start(FullHeap.class, log, "-Xmx96m", collector);
     try {
       assertThat(jvm.waitFor(60, TimeUnit.SECONDS)).isTrue();
       assertThat(Files.readString(log)).contains("only collects garbage");
       assertThat(jvm.exitValue()).isEqualTo(75);
     } finally {
       jvm.destroyForcibly();
+    }
+  }
+
+  /// Within the time of this test, only the lack of memory can cause a collection (ADR 0189).
+  @Tag("small-machines")
+  @ParameterizedTest
+  @CsvSource({"270, true", "50, false"})
+  void garbageIsReturnedOnlyIfTheMachineIsNearlyFull(
+      int otherMb, boolean shrinks, @TempDir Path directory) throws Exception {
+    Path log = directory.resolve("log");
+    Process jvm =
+        start(
+            GrownHeap.class,
+            log,
+            "-XX:MaxRAM=512m",
+            "-Xmx204m",
+            "-Xmn48m",
+            "-XX:+UseSerialGC",
+            "-XX:-ShrinkHeapInSteps",
+            "-DotherMb=" + otherMb);
+    try {
+      assertThat(jvm.waitFor(50, TimeUnit.SECONDS)).isTrue();
+      assertThat(Files.readString(log)).contains("returned 64 MB: " + shrinks);
+    } finally {
+      jvm.destroyForcibly();
+    }
+  }
+
+  private static Process start(Class<?> main, Path log, String... options) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of(options));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    return new ProcessBuilder(command)
+        .redirectErrorStream(true)
+        .redirectOutput(log.toFile())
+        .start();
+  }
+
+  /// Fills its heap with garbage and `otherMb` outside of it, and then runs the watchdog for 15 s.
+  static final class GrownHeap {
+    private GrownHeap() {}
+
+    public static void main(String[] arguments) {
+      Arena.global().allocate((long) Integer.getInteger("otherMb") << 20).fill((byte) 1);
+      byte[][] kept = new byte[700][];
+      for (int i = 0; ProcessMemory.OWN.heapBytes() < 160 << 20; i++) {
+        kept[i % kept.length] = new byte[100_000];
+      }
+      Arrays.fill(kept, null);
+      long beforeBytes = ProcessMemory.OWN.privateBytes();
+      CountDownLatch stopped = new CountDownLatch(1);
+      CompletableFuture.delayedExecutor(15, TimeUnit.SECONDS).execute(stopped::countDown);
+      GcWatchdog.run(new SystemClock()::monotonicNs, stopped);
+      long returnedBytes = beforeBytes - ProcessMemory.OWN.privateBytes();
+      System.out.println("returned 64 MB: " + (returnedBytes > 64 << 20));
     }
   }
 
