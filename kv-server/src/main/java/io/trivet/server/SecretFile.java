@@ -20,11 +20,6 @@ public final class SecretFile {
     return FileText.read(file);
   }
 
-  /// The same for a file in the PEM format, in which anything may surround the blocks, NULs too.
-  public static String readPem(Path file) throws IOException {
-    return FileText.readPem(file);
-  }
-
   /// A certificate chain with its private key, in any format that the server reads.
   ///
   /// @param passwordFile whose first line is the key's password; null for none

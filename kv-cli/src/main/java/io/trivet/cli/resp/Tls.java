@@ -4,13 +4,12 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.trivet.server.SecretFile;
-import java.io.ByteArrayInputStream;
+import io.trivet.server.tls.CaBundle;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyStore.PrivateKeyEntry;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -60,8 +59,8 @@ public final class Tls {
     SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
     if (authorities != null) {
       try {
-        builder.trustManager(text(authorities));
-      } catch (IllegalArgumentException e) {
+        builder.trustManager(CaBundle.read(authorities));
+      } catch (CertificateException e) {
         throw new IOException(authorities + " holds no valid certificates", e);
       }
     }
@@ -71,13 +70,6 @@ public final class Tls {
       builder.keyManager(own.getPrivateKey(), (X509Certificate[]) own.getCertificateChain());
     }
     return new Tls(((JdkSslContext) builder.build()).context(), "", 0);
-  }
-
-  /// Netty skips certificates with OpenSSL's other labels, which earlier releases accept.
-  private static InputStream text(Path file) throws IOException {
-    String pem =
-        SecretFile.readPem(file).replaceAll("(BEGIN|END) (?:TRUSTED|X509) CERT", "$1 CERT");
-    return new ByteArrayInputStream(pem.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   /// 0 if TLS is required. Otherwise it is tried this far above each plain-text port.

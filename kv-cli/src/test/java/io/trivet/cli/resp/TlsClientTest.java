@@ -58,6 +58,18 @@ final class TlsClientTest {
     assertThat(clientName(tls, authority.issue("kv.test"), "kv.test")).isEqualTo("CN=test");
   }
 
+  @Test
+  void acceptsACaWithTrustSettingsBehindAnother() throws Exception {
+    TestAuthority authority = TestAuthority.named("ca");
+    Path file = directory.resolve("ca.crt");
+    authority.writeWithTrustSettings(file);
+    Files.writeString(file, Files.readString(KEYS.resolve("rsa.crt")) + Files.readString(file));
+
+    Tls tls = Tls.of(file, KEYS.resolve("rsa.crt"), KEYS.resolve("rsa-pkcs1.key"));
+
+    assertThat(clientName(tls, authority.issue("kv.test"), "kv.test")).isEqualTo("CN=test");
+  }
+
   /// Connects to a server on the loopback, which the client takes for that host.
   private static String clientName(Tls tls, TestAuthority.Issued shown, String host)
       throws Exception {

@@ -101,6 +101,14 @@ public final class TestAuthority {
     Files.writeString(file, pem("CERTIFICATE", encoded(certificate)));
   }
 
+  /// Writes its certificate as `openssl x509 -addtrust serverAuth` does.
+  public void writeWithTrustSettings(Path file) throws IOException {
+    ByteArrayOutputStream block = new ByteArrayOutputStream();
+    block.writeBytes(encoded(certificate));
+    block.writeBytes(HexFormat.of().parseHex("300c300a06082b06010505070301"));
+    Files.writeString(file, pem("TRUSTED CERTIFICATE", block.toByteArray()));
+  }
+
   private Issued issue(Duration from, Duration until, String... names) throws IOException {
     KeyPair theirs = newKeys();
     ByteArrayOutputStream all = new ByteArrayOutputStream();

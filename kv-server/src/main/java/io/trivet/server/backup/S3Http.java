@@ -5,9 +5,8 @@ import com.github.davidmoten.aws.lw.client.ResponseInputStream;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.trivet.server.config.FileText;
+import io.trivet.server.tls.CaBundle;
 import io.trivet.storage.disk.FileFailure;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Authenticator;
@@ -15,8 +14,8 @@ import java.net.HttpURLConnection;
 import java.net.PasswordAuthentication;
 import java.net.Proxy;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.util.Map;
 import java.util.Objects;
 import javax.net.ssl.HttpsURLConnection;
@@ -63,13 +62,12 @@ final class S3Http implements HttpClient {
   /// Trusts the CAs of a PEM file, and no others.
   private static SSLSocketFactory trusting(Path bundle) throws IOException {
     try {
-      byte[] pem = FileText.readPem(bundle).getBytes(StandardCharsets.ISO_8859_1);
       SslContextBuilder builder =
           SslContextBuilder.forClient()
               .sslProvider(SslProvider.JDK)
-              .trustManager(new ByteArrayInputStream(pem));
+              .trustManager(CaBundle.read(bundle));
       return ((JdkSslContext) builder.build()).context().getSocketFactory();
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException | CertificateException e) {
       String why = e instanceof IOException ? FileFailure.text(e) : "no valid certificates";
       throw new IOException(
           "AWS_CA_BUNDLE or ca_bundle names %s, which cannot be used: %s".formatted(bundle, why),

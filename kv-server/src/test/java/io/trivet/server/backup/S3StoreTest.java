@@ -303,6 +303,17 @@ final class S3StoreTest {
   }
 
   @Test
+  void bundleMayHaveOpenSslsTrustSettings(@TempDir Path directory) throws Exception {
+    TestAuthority authority = TestAuthority.named("ours");
+    Path bundle = directory.resolve("ours.pem");
+    authority.writeWithTrustSettings(bundle);
+    String endpoint = serveWithTls(authority.issue("127.0.0.1"));
+    answers.add(WHOLE);
+
+    assertThat(store(endpoint, bundle.toString(), PATIENT).get("key")).isNotEmpty();
+  }
+
+  @Test
   void bundleThatCannotBeUsedIsNamedWhereItIsNeeded(@TempDir Path folder) throws IOException {
     Path empty = Files.writeString(folder.resolve("empty.pem"), "");
     for (Path bundle : List.of(empty, folder.resolve("missing.pem"))) {
