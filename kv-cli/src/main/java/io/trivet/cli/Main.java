@@ -69,6 +69,8 @@ public final class Main {
   /// Runs the command line and ends the process with its exit code.
   public static void main(String[] args) {
     Locale.setDefault(Locale.ROOT); // programs read our numbers, and not all locales have 0 to 9
+    // Protobuf warns of a flaw in SOFAJRaft's generated classes, against which RpcFrame guards.
+    System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
     if (args.length == 2 && args[0].equals(ServerCommand.NAME) && args[1].startsWith("/")) {
       System.exit(serve(args[1]));
     }

@@ -1,10 +1,14 @@
 package io.trivet.raft.jraft;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
 import io.netty.buffer.ByteBuf;
 import io.trivet.raft.peer.FrameDecoder;
 import io.trivet.raft.peer.FrameSpec;
+import java.io.IOException;
 
 /// One message on the peer port.
 ///
@@ -56,9 +60,27 @@ record RpcFrame(RpcMessageType type, long requestId, Message body) {
     byte[] body = new byte[bytes.readableBytes()];
     bytes.readBytes(body);
     try {
+      refuseRepeatedSubmessage(type.prototype(), body);
       return type.prototype().getParserForType().parseFrom(body);
-    } catch (InvalidProtocolBufferException e) {
+    } catch (IOException e) {
       throw SPEC.malformed("%s of %d bytes: %s".formatted(type, body.length, e.getMessage()));
+    }
+  }
+
+  /// The library's generated parsers merge the repetitions of a singular submessage in quadratic
+  /// time (CVE-2022-3171). No type has more than one such field, and none has a nested one.
+  private static void refuseRepeatedSubmessage(Message prototype, byte[] body) throws IOException {
+    CodedInputStream input = CodedInputStream.newInstance(body);
+    boolean hasSubmessage = false;
+    for (int tag = input.readTag(); tag != 0 && input.skipField(tag); tag = input.readTag()) {
+      FieldDescriptor field =
+          prototype.getDescriptorForType().findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+      if (field != null && !field.isRepeated() && field.getType() == FieldDescriptor.Type.MESSAGE) {
+        if (hasSubmessage) {
+          throw new InvalidProtocolBufferException("the field " + field.getName() + " is repeated");
+        }
+        hasSubmessage = true;
+      }
     }
   }
 }

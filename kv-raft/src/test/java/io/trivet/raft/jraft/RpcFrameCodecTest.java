@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.alipay.sofa.jraft.rpc.CliRequests.ResetPeerRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import io.netty.buffer.ByteBuf;
@@ -88,6 +89,24 @@ class RpcFrameCodecTest {
   @Test
   void bodyThatIsNotItsTypeIsRefused() {
     assertRefused(header(1, RpcMessageType.PING.number())); // its time stamp is missing
+  }
+
+  /// Two encoded messages in a row are one message that has each field twice.
+  @Test
+  void repeatedSubmessageIsRefused() {
+    byte[] body =
+        ReadIndexResponse.newBuilder()
+            .setIndex(1)
+            .setSuccess(false)
+            .setErrorResponse(ErrorResponse.newBuilder().setErrorCode(3))
+            .build()
+            .toByteArray();
+    ByteBuf frame =
+        header(RpcFrame.KIND_ANSWER, RpcMessageType.READ_INDEX_ANSWER.number()).writeBytes(body);
+    frame.setInt(0, RpcFrame.HEADER_BYTES + body.length);
+    assertThat(reader().writeInbound(frame.copy())).as("once").isTrue();
+
+    assertRefused(frame.writeBytes(body).setInt(0, RpcFrame.HEADER_BYTES + 2 * body.length));
   }
 
   @Test
