@@ -48,8 +48,11 @@
     <jspecify.version>1.0.1</jspecify.version>
 
     <jraft.version>1.4.1</jraft.version>
-    <!-- SOFAJRaft's generated classes need Protobuf 3. -->
-    <protobuf.version>3.25.9</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <commons-lang.version>3.22.0</commons-lang.version>
+    <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
+    <jctools.version>4.0.7</jctools.version>
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -259,6 +262,27 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <!-- Newer than those that SOFAJRaft names. -->
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>${commons-lang.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dropwizard.metrics</groupId>
+        <artifactId>metrics-core</artifactId>
+        <version>${dropwizard-metrics.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jctools</groupId>
+        <artifactId>jctools-core</artifactId>
+        <version>${jctools.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
