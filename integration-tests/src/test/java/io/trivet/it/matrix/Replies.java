@@ -85,7 +85,7 @@ final class Replies {
           || (command.name().equals("lcs") && scenario.data() != Data.SMALL);
     }
     if (INTERRUPTED.matcher(reply.text()).find()) {
-      // A stop or a planned failover waits for a request for one second.
+      // Each event ends an epoch or stops a node, which a request may delay by one second.
       return scenario.event() != Event.NONE && scenario.data().isHeavy();
     }
     return scenario.event().stopsNode() && UNAVAILABLE.matcher(reply.text()).find();
