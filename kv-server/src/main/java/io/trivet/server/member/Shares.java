@@ -12,6 +12,7 @@ import io.trivet.server.process.Machine;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.memory.ProcessMemory;
 import io.trivet.storage.memory.RequestBudget;
+import io.trivet.storage.platform.MachineMemory;
 import io.trivet.storage.store.BlockCache;
 import java.io.IOException;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ public final class Shares {
 
   /// A cluster node's classes, code and threads take about 140 MB. On a machine below this size,
   /// they and a full heap leave room for only half of the usual caches.
-  private static final long SMALL_MACHINE_BYTES = 768 << 20;
+  private static final long SMALL_MACHINE_BYTES = MachineMemory.SMALL_BYTES;
 
   private final Config config;
   private final DescriptorLimit descriptors;

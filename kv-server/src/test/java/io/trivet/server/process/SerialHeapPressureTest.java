@@ -66,13 +66,29 @@ final class SerialHeapPressureTest {
     assertThat(collectionsWithin(1, 120)).isEqualTo(1);
   }
 
+  /// The live data may have been that of a large request, which only a collection can show.
   @Test
-  void heapWithLittleGarbageIsLeftAlone() {
+  void heapThatWasInUseIsTriedAgainAtGrowingIntervals() {
     livePercent = 50;
-    assertThat(collectionsWithin(600, 120)).as("much is in use").isZero();
-    livePercent = 10;
+    collections++;
+    assertThat(collectionsWithin(60, 204)).isZero();
+    assertThat(collectionsWithin(1, 204)).isEqualTo(1);
+    assertThat(collectionsWithin(119, 204)).isZero();
+    assertThat(collectionsWithin(1, 204)).isEqualTo(1);
+    assertThat(collectionsWithin(86_400, 204)).as("in a day").isBetween(24L, 30L);
+
+    livePercent = 30;
+    assertThat(collectionsWithin(3_600, 120)).isEqualTo(1);
+    heapMb = 204;
+    livePercent = 50;
+    collections++;
+    assertThat(collectionsWithin(61, 204)).as("the next burst").isEqualTo(1);
+  }
+
+  @Test
+  void smallHeapIsLeftAlone() {
     heapMb = 100;
     otherMb = 400;
-    assertThat(collectionsWithin(600, 60)).as("the heap is small").isZero();
+    assertThat(collectionsWithin(600, 60)).isZero();
   }
 }

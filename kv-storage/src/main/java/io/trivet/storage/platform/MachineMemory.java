@@ -14,6 +14,9 @@ import java.util.List;
 ///
 /// Threads: any.
 public final class MachineMemory {
+  /// Below this size the JVM's own needs leave little for data. The launcher has the same limit.
+  public static final long SMALL_BYTES = 768 << 20;
+
   private static final String SHARE = "trivet.maxRam";
   private static final String SHARE_OPTION = "-D" + SHARE + "=";
   private static final String MAX_RAM_OPTION = "-XX:MaxRAM=";
@@ -46,7 +49,11 @@ public final class MachineMemory {
         heapPercent = Double.parseDouble(option.substring(HEAP_OPTION.length()));
       }
     }
-    return List.of(SHARE_OPTION + totalBytes / processes, HEAP_OPTION + heapPercent / processes);
+    String share = SHARE_OPTION + totalBytes / processes;
+    String heap = HEAP_OPTION + heapPercent / processes;
+    return totalBytes / processes < SMALL_BYTES
+        ? List.of(share, heap, "-XX:-ShrinkHeapInSteps") // as in the launcher (ADR 0189)
+        : List.of(share, heap);
   }
 
   /// @param limitBytes 0 or less for none

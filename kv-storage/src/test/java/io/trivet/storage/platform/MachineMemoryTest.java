@@ -25,8 +25,12 @@ final class MachineMemoryTest {
   /// Else three nodes fill a machine three times over, and the kernel kills one.
   @Test
   void nodesOfOneMachineShareItsMemory() {
-    assertThat(MachineMemory.shareOptions(4, GIB, List.of("-Xms32m", "-XX:MaxRAMPercentage=40")))
-        .containsExactly("-Dtrivet.maxRam=268435456", "-XX:MaxRAMPercentage=10.0");
+    List<String> given = List.of("-Xms32m", "-XX:MaxRAMPercentage=40");
+    assertThat(MachineMemory.shareOptions(4, GIB, given))
+        .containsExactly(
+            "-Dtrivet.maxRam=268435456", "-XX:MaxRAMPercentage=10.0", "-XX:-ShrinkHeapInSteps");
+    assertThat(MachineMemory.shareOptions(4, 3 * GIB, given))
+        .containsExactly("-Dtrivet.maxRam=805306368", "-XX:MaxRAMPercentage=10.0");
   }
 
   @Test
