@@ -4,12 +4,10 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.trivet.server.SecretFile;
-import io.trivet.server.tls.CaBundle;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.KeyStore.PrivateKeyEntry;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -58,11 +56,7 @@ public final class Tls {
       throws IOException {
     SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
     if (authorities != null) {
-      try {
-        builder.trustManager(CaBundle.read(authorities));
-      } catch (CertificateException e) {
-        throw new IOException(authorities + " holds no valid certificates", e);
-      }
+      builder.trustManager(SecretFile.readAuthorities(authorities));
     }
     if (certificate != null) {
       PrivateKeyEntry own =

@@ -103,9 +103,14 @@ public final class TestAuthority {
 
   /// Writes its certificate as `openssl x509 -addtrust serverAuth` does.
   public void writeWithTrustSettings(Path file) throws IOException {
+    writeWithTrustSettings(file, "300c300a06082b06010505070301");
+  }
+
+  /// The same with any settings, in hexadecimal DER.
+  public void writeWithTrustSettings(Path file, String settings) throws IOException {
     ByteArrayOutputStream block = new ByteArrayOutputStream();
     block.writeBytes(encoded(certificate));
-    block.writeBytes(HexFormat.of().parseHex("300c300a06082b06010505070301"));
+    block.writeBytes(HexFormat.of().parseHex(settings));
     Files.writeString(file, pem("TRUSTED CERTIFICATE", block.toByteArray()));
   }
 

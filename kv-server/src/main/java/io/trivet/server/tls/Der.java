@@ -76,6 +76,10 @@ final class Der {
     return tag == SEQUENCE;
   }
 
+  boolean hasTag(int wanted) {
+    return tag == wanted;
+  }
+
   byte[] content() {
     return content.clone();
   }
