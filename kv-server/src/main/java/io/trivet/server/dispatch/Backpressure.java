@@ -3,6 +3,7 @@ package io.trivet.server.dispatch;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.EntryHandler;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.execute.Client;
@@ -61,6 +62,33 @@ final class Backpressure {
     return !services.logRoom().isDiskShort()
         || ((spec.mayWrite() || spec.handler() == FlowHandler.EXEC)
             && !services.logRoom().refuses(true));
+  }
+
+  /// Whether a write has to wait before its first read from disk. What it changes stays in memory
+  /// until a checkpoint, and can be far larger than the request. It waits only once, and goes on
+  /// even if no room comes, because it may be what frees memory.
+  boolean holdsLoad(Client client, CommandSpec spec) {
+    Session session = client.session();
+    if (coldWaits.hasWaited(client)
+        || !mayChangeValues(session, spec)
+        || session.server().storage().isMemoryFull()
+        || services.memoryRoom().isFor(0, false)) {
+      return false;
+    }
+    services.memoryRoom().await(0, false, coldWaits.resumptionEvenWithoutRoom(client));
+    return true;
+  }
+
+  /// Commands such as DEL and MSET keep nothing that they have loaded.
+  private static boolean mayChangeValues(Session session, CommandSpec spec) {
+    if (spec.handler() == FlowHandler.EXEC) {
+      return session.transaction().queued().stream()
+          .anyMatch(queued -> mayChangeValues(session, queued.spec()));
+    }
+    boolean keepsNoValue =
+        spec.handler() instanceof EntryHandler
+            && !(spec.handler() instanceof EntryHandler.OfExpiry);
+    return spec.mayWrite() && !keepsNoValue;
   }
 
   /// So many bytes were written that no request has shown.

@@ -107,6 +107,11 @@ final class ColdWaits {
     return wait == null ? 0 : wait.count - wait.reads.pageMisses();
   }
 
+  /// Whether the client's current request has waited for keys or for memory before.
+  boolean hasWaited(Client client) {
+    return waits.containsKey(client);
+  }
+
   /// [ColdReads#keepsManyPages] of the request that the client gives now.
   boolean keepsManyPages(Client client) {
     Wait wait = waits.isEmpty() ? null : waits.get(client);

@@ -496,6 +496,9 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   private RequestState load(RoutedClient client, CommandSpec spec, ColdMissException miss) {
+    if (backpressure.holdsLoad(client, spec)) {
+      return RequestState.AGAIN;
+    }
     if (coldWaits.load(
         client,
         miss,

@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A memory from which nothing can leave: what would need more is refused, the rest goes on.
@@ -38,6 +39,31 @@ final class MemoryFullTest {
     assertThat(client.ask("DEL", "k")).isEqualTo(":1\r\n");
     node.memoryFull(false);
     assertThat(client.ask("SET", "k", "new")).isEqualTo("+OK\r\n");
+  }
+
+  /// Memory is beyond its limit, and no room comes.
+  @ParameterizedTest
+  @CsvSource({
+    "RENAME k new, 1",
+    "MOVE k 1, 1",
+    "EXPIRE k 100, 1",
+    "APPEND k x, 1",
+    "MULTI;GET k;PERSIST k;EXEC, 1",
+    "MULTI;GET k;DEL k;EXEC, 0",
+    "GET k, 0",
+    "UNLINK k, 0"
+  })
+  void writeWaitsOnceBeforeItLoadsAValue(String requests, int waits) {
+    node.disk().put(0, "k", "v");
+    List<Integer> loadsAtWait = new ArrayList<>();
+    node.memoryRoomOnDemand(-1, _ -> loadsAtWait.add(node.disk().loads()));
+    node.keyspace().spareHeapBytes(LARGE_BYTES);
+    node.memoryRoom(-1);
+    for (String request : requests.split(";", -1)) {
+      assertThat(client.ask(request.split(" ", -1))).doesNotStartWith("-");
+    }
+    assertThat(loadsAtWait).hasSize(waits).allMatch(loads -> loads == 0);
+    assertThat(node.disk().loads()).isPositive();
   }
 
   /// A short request can bring half a gigabyte.

@@ -1,0 +1,64 @@
+package io.trivet.it.start;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.it.process.NodeProcess;
+import io.trivet.it.wire.Wire;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A short write can load a whole value, which then stays in memory until a checkpoint. Such writes
+/// must not outrun the checkpoints.
+@Timeout(120)
+@Tag("small-machines")
+final class ColdWritesTest {
+  private static final int DATA_BYTES = 300_000_000;
+  private static final int LIMIT_MB = 8;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "1000000 | RENAME KEY new:KEY",
+        "1000000 | MOVE KEY 1",
+        "1000000 | SETBIT KEY 7 1",
+        "1000000 | EVAL redis.call('RENAME','KEY','new:KEY') 0",
+        "200000 | EXPIRE KEY 1000"
+      })
+  void memoryStaysNearItsLimit(int valueBytes, String request, @TempDir Path directory)
+      throws IOException {
+    int keys = DATA_BYTES / valueBytes;
+    byte[] value = new byte[valueBytes];
+    new Random(1).nextBytes(value); // incompressible, so that checkpoints take their time
+    try (NodeProcess node = NodeProcess.startSmall(directory, 512, "--maxmemory", LIMIT_MB + "mb");
+        Wire client = Wire.connect(node.port());
+        Wire observer = Wire.connect(node.port())) {
+      String text = new String(value, StandardCharsets.ISO_8859_1);
+      for (int i = 0; i < keys; i++) {
+        assertThat(client.call("SET", "key:" + i, text).text()).isEqualTo("OK");
+      }
+      for (int i = 0; i < keys; i++) {
+        client.send(List.of(request.replace("KEY", "key:" + i).split(" ", -1)));
+      }
+      long peakBytes = 0;
+      for (int i = 0; i < keys; i++) {
+        assertThat(client.read().isError()).isFalse();
+        peakBytes = Math.max(peakBytes, usedBytes(observer));
+      }
+      assertThat(peakBytes >> 20).as("the peak in MiB").isLessThan(2 * LIMIT_MB);
+    }
+  }
+
+  private static long usedBytes(Wire wire) throws IOException {
+    String info = wire.call("INFO", "memory").text();
+    return Long.parseLong(info.replaceFirst("(?s).*\\sused_memory:(\\d+).*", "$1"));
+  }
+}
