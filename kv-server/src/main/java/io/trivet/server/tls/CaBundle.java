@@ -18,10 +18,11 @@ import java.util.regex.Pattern;
 /// Reads the CAs that a client trusts from a PEM file. Unlike Netty, it accepts OpenSSL's labels
 /// `X509 CERTIFICATE` and `TRUSTED CERTIFICATE`, and follows the trust settings in the latter.
 public final class CaBundle {
-  /// A block that is not commented out. Its body ends with the first line that is not Base64.
+  private static final Pattern COMMENT = Pattern.compile("(?m)^\\h*+[#;].*");
+
+  /// The body of a block ends with its first character that is not Base64.
   private static final Pattern BLOCK =
-      Pattern.compile(
-          "(?<!#)(?<!# )(?<!-)-++BEGIN\\s(?:TRUSTED |X509 )?CERTIFICATE-++([A-Za-z0-9+/=\\s]*+)");
+      Pattern.compile("-BEGIN\\s(?:TRUSTED |X509 )?CERTIFICATE-++([A-Za-z0-9+/=\\s]*+)");
 
   /// The object identifiers of serverAuth and anyExtendedKeyUsage.
   private static final Set<String> SERVER_USES = Set.of("2b06010505070301", "551d2500");
@@ -37,7 +38,8 @@ public final class CaBundle {
   public static List<X509Certificate> read(Path file) throws IOException, CertificateException {
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
     List<X509Certificate> found = new ArrayList<>();
-    for (Matcher block = BLOCK.matcher(FileText.readPem(file)); block.find(); ) {
+    String text = COMMENT.matcher(FileText.readPem(file)).replaceAll("");
+    for (Matcher block = BLOCK.matcher(text); block.find(); ) {
       try {
         var der = new ByteArrayInputStream(Base64.getMimeDecoder().decode(block.group(1)));
         var certificate = (X509Certificate) factory.generateCertificate(der);

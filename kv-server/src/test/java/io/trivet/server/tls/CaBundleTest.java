@@ -62,7 +62,7 @@ final class CaBundleTest {
         List.of(
             "\uFEFF" + plain.replace("\n", "\r\n"),
             plain.indent(4),
-            plain.replaceAll("(?m)^", "#") + plain.replaceAll("(?m)^", "# ") + plain,
+            plain.replaceAll("(?m)^", "#") + plain.replaceAll("(?m)^", "; \t") + plain,
             "subject=first\n" + plain.replace("-----END", "# note\n-----END"))) {
       assertThat(read(text)).as(text).containsExactly(first.certificate());
     }
