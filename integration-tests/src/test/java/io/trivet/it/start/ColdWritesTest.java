@@ -27,14 +27,15 @@ final class ColdWritesTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "1000000 | RENAME KEY new:KEY",
-        "1000000 | MOVE KEY 1",
-        "1000000 | SETBIT KEY 7 1",
-        "1000000 | EVAL redis.call('RENAME','KEY','new:KEY') 0",
-        "200000 | EXPIRE KEY 1000"
+        "noeviction | 1000000 | RENAME KEY new:KEY",
+        "noeviction | 1000000 | MOVE KEY 1",
+        "noeviction | 1000000 | SETBIT KEY 7 1",
+        "noeviction | 1000000 | EVAL redis.call('RENAME','KEY','new:KEY') 0",
+        "noeviction | 200000 | EXPIRE KEY 1000",
+        "volatile-lru | 1000000 | RENAME KEY new:KEY"
       })
-  void memoryStaysNearItsLimit(int valueBytes, String request, @TempDir Path directory)
-      throws IOException {
+  void memoryStaysNearItsLimit(
+      String policy, int valueBytes, String request, @TempDir Path directory) throws IOException {
     int keys = DATA_BYTES / valueBytes;
     byte[] value = new byte[valueBytes];
     new Random(1).nextBytes(value); // incompressible, so that checkpoints take their time
@@ -45,6 +46,7 @@ final class ColdWritesTest {
       for (int i = 0; i < keys; i++) {
         assertThat(client.call("SET", "key:" + i, text).text()).isEqualTo("OK");
       }
+      assertThat(client.call("CONFIG", "SET", "maxmemory-policy", policy).text()).isEqualTo("OK");
       for (int i = 0; i < keys; i++) {
         client.send(List.of(request.replace("KEY", "key:" + i).split(" ", -1)));
       }

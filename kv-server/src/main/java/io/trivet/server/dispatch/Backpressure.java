@@ -1,5 +1,6 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
@@ -7,6 +8,7 @@ import io.trivet.server.command.EntryHandler;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.execute.Client;
+import io.trivet.server.execute.ColdLoader;
 import io.trivet.server.execute.ExecutionServices;
 import io.trivet.server.execute.RequestState;
 import io.trivet.server.session.Session;
@@ -71,11 +73,13 @@ final class Backpressure {
     Session session = client.session();
     if (coldWaits.hasWaited(client)
         || !mayChangeValues(session, spec)
-        || session.server().storage().isMemoryFull()
+        || spec.handler() instanceof BlockingHandler // the wait would not count against its timeout
+        || services.logRoom().isDiskShort() // checkpoints may depend on what it removes
         || services.memoryRoom().isFor(0, false)) {
       return false;
     }
-    services.memoryRoom().await(0, false, coldWaits.resumptionEvenWithoutRoom(client));
+    ColdLoader.Completion resumption = coldWaits.resumption(client);
+    services.memoryRoom().awaitBeforeLoad(() -> resumption.done(null));
     return true;
   }
 

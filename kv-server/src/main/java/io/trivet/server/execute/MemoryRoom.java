@@ -40,7 +40,12 @@ public interface MemoryRoom {
   ///   because its own data may be what fills memory
   void await(long bytes, boolean isCollection, boolean isPinning, ColdLoader.Completion completion);
 
-  /// The same for a request that pins no data.
+  /// See [io.trivet.storage.upkeep.Evictor#awaitBeforeLoad].
+  default void awaitBeforeLoad(Runnable end) {
+    await(0, false, _ -> end.run());
+  }
+
+  /// [#await(long, boolean, boolean, ColdLoader.Completion)] for a request that pins no data.
   default void await(long bytes, boolean isCollection, ColdLoader.Completion completion) {
     await(bytes, isCollection, false, completion);
   }

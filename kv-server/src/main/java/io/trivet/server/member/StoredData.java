@@ -186,6 +186,11 @@ final class StoredData implements NodeData {
       }
 
       @Override
+      public void awaitBeforeLoad(Runnable end) {
+        storage.evictor().awaitBeforeLoad(end);
+      }
+
+      @Override
       public boolean evictsAnyKey() {
         return storage.evictor().policy().mayDelete(false);
       }

@@ -51,6 +51,7 @@ final class MemoryFullTest {
     "MULTI;GET k;PERSIST k;EXEC, 1",
     "MULTI;GET k;DEL k;EXEC, 0",
     "GET k, 0",
+    "BLPOP k 1, 0",
     "UNLINK k, 0"
   })
   void writeWaitsOnceBeforeItLoadsAValue(String requests, int waits) {
@@ -60,10 +61,22 @@ final class MemoryFullTest {
     node.keyspace().spareHeapBytes(LARGE_BYTES);
     node.memoryRoom(-1);
     for (String request : requests.split(";", -1)) {
-      assertThat(client.ask(request.split(" ", -1))).doesNotStartWith("-");
+      assertThat(client.ask(request.split(" ", -1))).isNotEmpty().doesNotContain("OOM");
     }
     assertThat(loadsAtWait).hasSize(waits).allMatch(loads -> loads == 0);
     assertThat(node.disk().loads()).isPositive();
+  }
+
+  @Test
+  void removalFromAFullDiskDoesNotWaitForMemory() {
+    node.disk().put(0, "k", "v");
+    List<Long> waits = new ArrayList<>();
+    node.memoryRoomOnDemand(-1, waits::add);
+    node.keyspace().spareHeapBytes(LARGE_BYTES);
+    node.memoryRoom(-1);
+    node.diskShort(true);
+    assertThat(client.ask("GETDEL", "k")).isEqualTo("$1\r\nv\r\n");
+    assertThat(waits).isEmpty();
   }
 
   /// A short request can bring half a gigabyte.

@@ -340,6 +340,19 @@ public final class Evictor implements ReadRoom {
     }
   }
 
+  /// Paces a write that is about to load a value, and runs `end` whether or not room has come. In a
+  /// cache it waits as a read, because only those get room when no key may be deleted.
+  public void awaitBeforeLoad(Runnable end) {
+    boolean isCache = policy.deletes();
+    var wait = new MemoryWaits.Wait(0, false, isCache ? Kind.READ : Kind.WRITE, _ -> end.run());
+    if (hasRoom(wait, 0) || (!isCache && isFull())) {
+      end.run();
+    } else {
+      waits.add(wait);
+      memoryIsShort.run();
+    }
+  }
+
   /// The largest write that may wait for room. Another member's enlargement does not lower it.
   private long maxWriteBytes() {
     long share = Math.max(limitBytes(), memory.equalBytes(maxBytes));
