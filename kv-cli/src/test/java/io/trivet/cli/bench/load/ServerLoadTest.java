@@ -59,11 +59,26 @@ final class ServerLoadTest {
     assertThat(result.all().maxUs()).isPositive();
   }
 
+  /// The schedule spans at least the window and at most the whole run, however long threads pause.
   @Test
   void keepsARate() throws Exception {
-    PhaseResult result = run(_ -> "$-1\r\n", gets(), new ForTime(0, 400), 500, null);
-    double due = 500 * result.elapsedNs() / 1e9;
-    assertThat((double) (result.operations() + result.unsent())).isBetween(due - 20, due + 20);
+    AtomicInteger received = new AtomicInteger();
+    long beganNs = System.nanoTime();
+    PhaseResult result =
+        run(
+            _ -> {
+              received.incrementAndGet();
+              return "$-1\r\n";
+            },
+            gets(),
+            new ForTime(0, 400),
+            500,
+            null);
+    double dueInRun = 500 * (System.nanoTime() - beganNs) / 1e9 + 1;
+    double dueInWindow = 500 * result.elapsedNs() / 1e9 - 1;
+    assertThat(received.doubleValue() + result.unsent()).isGreaterThanOrEqualTo(dueInWindow);
+    assertThat(received.doubleValue()).isLessThanOrEqualTo(dueInRun);
+    assertThat((double) (result.operations() + result.unsent())).isLessThanOrEqualTo(dueInRun);
     assertThat(result.nulls()).isEqualTo(result.operations());
   }
 
