@@ -138,6 +138,10 @@ public final class SlotLocks {
     }
   }
 
+  public boolean hasLastingThread() {
+    return lastingThread != null;
+  }
+
   public void unlock(int slot) {
     int state = state(slot);
     LOCKED.setRelease(locked, slot, state > LASTING ? LASTING : FREE);

@@ -494,7 +494,11 @@ public final class Evictor implements ReadRoom {
       refusedKinds.clear();
     }
     long reads = keyspace.pageReads() + loadSteps.sum(); // evictable once their command has run
-    if (isCheckpointing || goneMs == nowMs || reads != seenReads || refusesPinning(nowMs)) {
+    if (isCheckpointing
+        || goneMs == nowMs
+        || reads != seenReads
+        || awaitsLastingTransaction(nowMs)
+        || refusesPinning(nowMs)) {
       hopeMs = nowMs;
     }
     seenReads = reads;
@@ -508,6 +512,15 @@ public final class Evictor implements ReadRoom {
       isFull = false; // this copy deletes keys as soon as it is promoted
     }
     return count >= ENTRIES_AT_ONCE;
+  }
+
+  /// A long script frees its keys when it ends, and never waits for memory before that. A standby's
+  /// replay does not wait for scripts.
+  private boolean awaitsLastingTransaction(long nowMs) {
+    MemoryWaits.Wait next = waits.first();
+    return keyspace.locks().hasLastingThread()
+        && (next == null || !next.isReplay())
+        && nowMs - goneMs < LONGEST_WRITE_WAIT_MS - PATIENCE_MS;
   }
 
   /// When nothing can be evicted, the requests that pin keys are refused first. That frees those

@@ -180,6 +180,57 @@ final class MemoryWaitTimeoutTest {
   }
 
   @Test
+  void aWriteOutwaitsALongScriptThatFillsMemory() {
+    isCheckpointing = false;
+    pinnedBytes = 2 * MAX_BYTES;
+    node.recovery.keyspace().locks().lastingThread(Thread.currentThread());
+    await("small", 100);
+
+    for (int i = 0; i < 3; i++) {
+      step();
+      assertThat(evictor.isFull()).isFalse();
+    }
+    node.recovery.keyspace().locks().lastingThread(null);
+    pinnedBytes = 0;
+    step();
+
+    assertThat(ended).containsExactly("small served at 15000");
+  }
+
+  @Test
+  void anEndlessScriptDoesNotMakeAWriteWaitForever() {
+    isCheckpointing = false;
+    pinnedBytes = 2 * MAX_BYTES;
+    node.recovery.keyspace().locks().lastingThread(Thread.currentThread());
+    await("small", 100);
+
+    while (nowMs <= 40_000) {
+      step();
+    }
+    node.recovery.keyspace().locks().lastingThread(null);
+
+    assertThat(ended).containsExactly("small refused at 20000");
+  }
+
+  @Test
+  void aReplayDoesNotOutwaitScripts() {
+    isCheckpointing = false;
+    pinnedBytes = 2 * MAX_BYTES;
+    node.recovery.keyspace().locks().lastingThread(Thread.currentThread());
+    whileWaiting =
+        () -> {
+          while (evictor.isAwaited()) {
+            step();
+          }
+        };
+
+    assertThat(evictor.awaitRoomToRead(MemoryWaits.Kind.REPLAY)).isFalse();
+    node.recovery.keyspace().locks().lastingThread(null);
+
+    assertThat(nowMs).as("refused by the second step").isEqualTo(2 * STEP_MS);
+  }
+
+  @Test
   void aReadThatPinsTooMuchIsRefusedBeforeTheWritesOfOthers() {
     isCheckpointing = false;
     pinnedBytes = 2 * MAX_BYTES;
