@@ -4,11 +4,11 @@ import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.EntryHandler;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.execute.Client;
 import io.trivet.server.execute.ColdLoader;
+import io.trivet.server.execute.CommandTraits;
 import io.trivet.server.execute.ExecutionServices;
 import io.trivet.server.execute.RequestState;
 import io.trivet.server.session.Session;
@@ -66,16 +66,15 @@ final class Backpressure {
             && !services.logRoom().refuses(true));
   }
 
-  /// Whether a write has to wait before its first read from disk. What it changes stays in memory
-  /// until a checkpoint, and can be far larger than the request. It waits only once, and goes on
-  /// even if no room comes, because it may be what frees memory.
+  /// Whether a write that [may change values][#mayChangeValues] has to wait before its first read
+  /// from disk. Those stay in memory until a checkpoint, and can be far larger than the request. It
+  /// waits only once, and goes on even if no room comes, because it may be what frees memory.
   boolean holdsLoad(Client client, CommandSpec spec) {
     Session session = client.session();
     if (coldWaits.hasWaited(client)
         || !mayChangeValues(session, spec)
         || spec.handler() instanceof BlockingHandler // the wait would not count against its timeout
-        || services.logRoom().isDiskShort() // checkpoints may depend on what it removes
-        || services.memoryRoom().isFor(0, false)) {
+        || !services.delaysLoadingWrites()) {
       return false;
     }
     ColdLoader.Completion resumption = coldWaits.resumption(client);
@@ -83,16 +82,12 @@ final class Backpressure {
     return true;
   }
 
-  /// Commands such as DEL and MSET keep nothing that they have loaded.
-  private static boolean mayChangeValues(Session session, CommandSpec spec) {
-    if (spec.handler() == FlowHandler.EXEC) {
-      return session.transaction().queued().stream()
-          .anyMatch(queued -> mayChangeValues(session, queued.spec()));
-    }
-    boolean keepsNoValue =
-        spec.handler() instanceof EntryHandler
-            && !(spec.handler() instanceof EntryHandler.OfExpiry);
-    return spec.mayWrite() && !keepsNoValue;
+  /// [CommandTraits#mayChangeValues], of any queued command for an EXEC.
+  static boolean mayChangeValues(Session session, CommandSpec spec) {
+    return spec.handler() == FlowHandler.EXEC
+        ? session.transaction().queued().stream()
+            .anyMatch(queued -> CommandTraits.mayChangeValues(queued.spec()))
+        : CommandTraits.mayChangeValues(spec);
   }
 
   /// So many bytes were written that no request has shown.

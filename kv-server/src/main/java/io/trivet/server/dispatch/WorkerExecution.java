@@ -54,10 +54,13 @@ import org.jspecify.annotations.Nullable;
 final class WorkerExecution {
 
   private static final long TURN_WAIT_MS = 5_000;
+  private static final long POLL_MS = 50;
 
   /// A request on its way through a worker.
   ///
   /// @param seed of its [Draws], the same in each attempt
+  /// @param waitsBeforeLoad as in [Backpressure#holdsLoad]; not while others wait for its turn or
+  ///   reservation
   private record Job(
       Client client,
       CommandSpec spec,
@@ -67,7 +70,8 @@ final class WorkerExecution {
       Function<TxnRunner, Reply> work,
       boolean hasTurn,
       @Nullable Reservation admission,
-      long budgetWaitMs) {
+      long budgetWaitMs,
+      boolean waitsBeforeLoad) {
 
     boolean needsTurn(ColdReads reads) {
       return !hasTurn && reads.isLong(1);
@@ -166,7 +170,8 @@ final class WorkerExecution {
             work,
             hasTurn,
             admission,
-            budgetWaits.waitedMs(client));
+            budgetWaits.waitedMs(client),
+            !hasTurn && admission == null && Backpressure.mayChangeValues(client.session(), spec));
     if (spec.handler() == FlowHandler.EXEC) {
       client.session().transaction().lend();
     }
@@ -257,6 +262,7 @@ final class WorkerExecution {
     private RetryPolicy policy = RetryPolicy.INITIAL;
     private @Nullable Runnable waitOnLoop;
     private boolean needsOtherShard;
+    private boolean hasLoaded;
 
     Attempts(TxnRunner runner, Job job) {
       this.runner = runner;
@@ -343,7 +349,10 @@ final class WorkerExecution {
       }
       if (policy.waitsBeforeLoad(miss)) {
         var _ = awaitEnd(done -> services.memoryRoom().await(0, false, done));
+      } else if (!hasLoaded && job.waitsBeforeLoad && services.delaysLoadingWrites()) {
+        awaitMemoryBeforeLoad();
       }
+      hasLoaded = true;
       long maxBytes = ColdLoader.maxBytes(job.client.session().server());
       IOException failure =
           awaitEnd(done -> services.coldLoader().load(miss.keys(), maxBytes, done));
@@ -351,6 +360,15 @@ final class WorkerExecution {
         restartAsDraftIfPossible();
       }
       return failure == null ? null : ErrorReplies.coldRead(failure);
+    }
+
+    /// This wait is optional, so it does not delay a change of role.
+    private void awaitMemoryBeforeLoad() {
+      CompletableFuture<Boolean> ended = new CompletableFuture<>();
+      services.memoryRoom().awaitBeforeLoad(() -> ended.complete(true));
+      while (!ended.isDone() && !services.workers().isAwaited()) {
+        var _ = ended.copy().completeOnTimeout(false, POLL_MS, TimeUnit.MILLISECONDS).join();
+      }
     }
 
     private void restartAsDraftIfPossible() {

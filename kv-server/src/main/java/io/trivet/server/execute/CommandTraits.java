@@ -26,6 +26,15 @@ public final class CommandTraits {
         && spec.handler() != FlowHandler.WATCH;
   }
 
+  /// Whether a value that a command has loaded may have to stay in memory until a checkpoint.
+  /// Commands such as DEL and MSET keep nothing that they have loaded.
+  public static boolean mayChangeValues(CommandSpec spec) {
+    boolean keepsNoValue =
+        spec.handler() instanceof EntryHandler
+            && !(spec.handler() instanceof EntryHandler.OfExpiry);
+    return spec.mayWrite() && !keepsNoValue;
+  }
+
   /// Whether CLIENT TRACKING remembers the keys of a command.
   public static boolean isTracked(CommandSpec spec) {
     return spec.readsKeys() && spec.has(CommandFlag.READONLY);

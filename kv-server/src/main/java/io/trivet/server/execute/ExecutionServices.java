@@ -27,4 +27,10 @@ public record ExecutionServices(
   public long endOfLog() {
     return appendedSequence.getAsLong();
   }
+
+  /// Whether a write should [wait before it loads][MemoryRoom#awaitBeforeLoad] a value now. Not on
+  /// a short disk, where checkpoints may depend on what it removes.
+  public boolean delaysLoadingWrites() {
+    return !logRoom.isDiskShort() && !memoryRoom.isFor(0, false);
+  }
 }

@@ -97,6 +97,7 @@ final class BranchTask {
   private RetryPolicy policy = RetryPolicy.INITIAL;
   private boolean isLasting;
   private boolean isOnWorker;
+  private boolean hasLoaded;
   private @Nullable Claims conflict;
   private volatile @Nullable Runnable afterCancel;
 
@@ -257,6 +258,7 @@ final class BranchTask {
   }
 
   private void startLoad(ColdMissException miss) {
+    hasLoaded = true;
     long limitBytes = ChunkLimits.memoryBytes(branches.server);
     long maxBytes = work.isDivisible() ? limitBytes / 2 : ColdLoader.maxBytes(branches.server);
     if (work.expectsSmallValues()) {
@@ -313,6 +315,11 @@ final class BranchTask {
   private void refuse(Refusal refusal) {
     reads.end();
     refused.accept(refusal);
+  }
+
+  /// Whether it has had keys read from disk.
+  boolean hasLoaded() {
+    return hasLoaded;
   }
 
   /// What another branch holds, if that is why the work was refused; else null.

@@ -62,6 +62,8 @@ final class KeyspaceBranch implements DraftBranch {
   private long paddedBytes;
   private long checkedDraftBytes;
   private long diskBytes;
+  private boolean hasLoaded;
+  private boolean isPaced;
   private boolean isReleased;
 
   KeyspaceBranch(KeyspaceBranches branches, AttemptId attempt, Draft draft) {
@@ -259,7 +261,7 @@ final class KeyspaceBranch implements DraftBranch {
           savepoint = step.savepoint();
           if (fits(memory.holdResults(step.resultBytes()), refused)) {
             Runnable done = () -> result.accept(step.result());
-            awaitRoom(step, () -> awaitPadding(step, done, refused), refused);
+            pace(step, () -> awaitRoom(step, () -> awaitPadding(step, done, refused), refused));
           }
         },
         refused);
@@ -275,10 +277,37 @@ final class KeyspaceBranch implements DraftBranch {
             clock,
             sequence -> {
               readSequence = Math.max(readSequence, sequence);
+              hasLoaded |= Objects.requireNonNull(task).hasLoaded();
               done.run();
             },
             refused);
     task.start();
+  }
+
+  /// A branch that changes loaded values waits once for memory, as such a write on one shard does.
+  /// Its grant has loaded them before the commands were known, but they stay clean until the
+  /// finish.
+  private void pace(StepExecution step, Runnable next) {
+    if (isPaced || !hasLoaded || !step.changesValues() || holdsShard()) {
+      next.run();
+      return;
+    }
+    isPaced = true;
+    if (!branches.services.delaysLoadingWrites()) {
+      next.run();
+      return;
+    }
+    Runnable unlessReleased =
+        () -> {
+          if (!isReleased) {
+            next.run();
+          }
+        };
+    branches.services.memoryRoom().awaitBeforeLoad(() -> branches.onLoop(unlessReleased));
+  }
+
+  private boolean holdsShard() {
+    return holder().holds(Claims.ofShard(LockMode.SHARED));
   }
 
   /// Lets eviction make room for what the draft has grown by, as for a large request.
@@ -323,7 +352,7 @@ final class KeyspaceBranch implements DraftBranch {
   /// does a branch that holds the whole shard, of which a cache could evict nothing.
   private boolean waitsForRoom(StepExecution step) {
     return step.addsData()
-        && !holder().holds(Claims.ofShard(LockMode.SHARED))
+        && !holdsShard()
         && !(step.allowsOom() && branches.server.storage().isMemoryFull());
   }
 

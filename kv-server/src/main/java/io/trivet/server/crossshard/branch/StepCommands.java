@@ -18,6 +18,7 @@ import io.trivet.server.crossshard.step.Operation.Run;
 import io.trivet.server.crossshard.step.StepResult.Item;
 import io.trivet.server.execute.Attempt;
 import io.trivet.server.execute.CommandExecutor;
+import io.trivet.server.execute.CommandTraits;
 import io.trivet.server.execute.KeyLocks;
 import io.trivet.server.execute.LibraryLoader;
 import io.trivet.server.execute.QueuedKeys;
@@ -59,6 +60,7 @@ final class StepCommands {
   private final Reservation holder;
   private final Caller caller;
   private boolean addsData;
+  private boolean changesValues;
 
   StepCommands(KeyspaceBranches branches, Reservation holder, Caller caller) {
     this.branches = branches;
@@ -181,6 +183,12 @@ final class StepCommands {
     return addsData;
   }
 
+  /// Whether an executed command [may have changed values][CommandTraits#mayChangeValues]. A
+  /// blocking one does not count, because a wait for memory would not count against its timeout.
+  boolean changesValues() {
+    return changesValues;
+  }
+
   /// Executes commands within a step of the draft.
   ///
   /// @throws CommandError if memory is full and one needs some; a script gets that as its reply
@@ -198,6 +206,8 @@ final class StepCommands {
         size.add(result.reply());
         results.add(result);
         addsData |= spec.has(CommandFlag.DENY_OOM);
+        changesValues |=
+            CommandTraits.mayChangeValues(spec) && !(spec.handler() instanceof BlockingHandler);
       } else if (caller.isScript()) {
         results.add(Item.of(Reply.error(ErrorText.OUT_OF_MEMORY)));
       } else {

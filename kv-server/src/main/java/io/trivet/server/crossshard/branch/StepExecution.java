@@ -336,6 +336,11 @@ final class StepExecution implements BranchTask.Work {
     return adoptsData || commands.addsData();
   }
 
+  /// See [StepCommands#changesValues].
+  boolean changesValues() {
+    return commands.changesValues();
+  }
+
   /// Whether the step goes on even if no memory can be freed for it.
   boolean allowsOom() {
     return caller.allowsOom();

@@ -489,6 +489,31 @@ final class KeyspaceBranchTest {
     assertThat(node.hasPinnedWhileWaiting()).isEqualTo(isPinning);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "EXPIRE cold 100, false, 1",
+    "EXPIRE cold 100, true, 0",
+    "EXPIRE hot 100, false, 0",
+    "UNLINK cold, false, 0",
+    "STRLEN cold, false, 0"
+  })
+  void aBranchThatChangesLoadedValuesWaitsOnceForMemory(
+      String command, boolean isDiskShort, int waits) {
+    client.ask("SET", "hot", "v");
+    node.disk().put(0, "cold", "v");
+    List<Long> awaited = new ArrayList<>();
+    node.memoryRoomOnDemand(-1, awaited::add);
+    node.keyspace().spareHeapBytes(DRAFTS_BYTES);
+    node.memoryRoom(-1);
+    node.diskShort(isDiskShort);
+    BranchDriver writer = open().hold(exclusive(command.split(" ", -1)[1]));
+
+    assertThat(writer.run(command)).isEqualTo(Reply.integer(1));
+    writer.run(command);
+
+    assertThat(awaited).hasSize(waits);
+  }
+
   @Test
   void anUnreadableKeyRefusesTheBranchAndAReleaseEndsALoad() {
     node.disk().put(0, "damaged", "1");
