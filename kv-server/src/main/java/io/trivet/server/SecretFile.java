@@ -30,7 +30,7 @@ public final class SecretFile {
     try {
       return CaBundle.read(file);
     } catch (CertificateException e) {
-      throw new IOException(file + " holds no valid certificates", e);
+      throw new IOException(file + " holds " + e.getMessage(), e);
     }
   }
 

@@ -68,7 +68,7 @@ final class S3Http implements HttpClient {
               .trustManager(CaBundle.read(bundle));
       return ((JdkSslContext) builder.build()).context().getSocketFactory();
     } catch (IOException | CertificateException e) {
-      String why = e instanceof IOException ? FileFailure.text(e) : "no valid certificates";
+      String why = e instanceof IOException ? FileFailure.text(e) : e.getMessage();
       throw new IOException(
           "AWS_CA_BUNDLE or ca_bundle names %s, which cannot be used: %s".formatted(bundle, why),
           e);

@@ -34,24 +34,28 @@ public final class CaBundle {
 
   /// The certificates of a file that may sign a server's, at least one. Other text is skipped.
   ///
-  /// @throws CertificateException if it has none, or an invalid one
+  /// @throws CertificateException if it has none, or an invalid one; the message says what the file
+  ///   holds, such as "no valid certificates"
   public static List<X509Certificate> read(Path file) throws IOException, CertificateException {
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
     List<X509Certificate> found = new ArrayList<>();
     String text = COMMENT.matcher(FileText.readPem(file)).replaceAll("");
+    boolean hasBlock = false;
     for (Matcher block = BLOCK.matcher(text); block.find(); ) {
+      hasBlock = true;
       try {
         var der = new ByteArrayInputStream(Base64.getMimeDecoder().decode(block.group(1)));
         var certificate = (X509Certificate) factory.generateCertificate(der);
         if (der.available() == 0 || allowsServers(Der.decode(der.readAllBytes()))) {
           found.add(certificate);
         }
-      } catch (IllegalArgumentException e) {
-        throw new CertificateException(e);
+      } catch (CertificateException | IllegalArgumentException e) {
+        throw new CertificateException("an invalid certificate", e);
       }
     }
     if (found.isEmpty()) {
-      throw new CertificateException("no certificate is trusted for servers");
+      throw new CertificateException(
+          hasBlock ? "no CA whose trust settings allow servers" : "no valid certificates");
     }
     return found;
   }

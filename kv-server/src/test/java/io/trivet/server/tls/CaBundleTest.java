@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.raft.jraft.TestAuthority;
+import io.trivet.server.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +55,14 @@ final class CaBundleTest {
 
     assertThat(found).contains(first.certificate());
     assertThat(found.contains(second.certificate())).as(options).isEqualTo(isTrusted);
+  }
+
+  @Test
+  void saysWhenEveryCaIsRejected() throws Exception {
+    second.writeWithTrustSettings(file, "300ca00a06082b06010505070301");
+
+    assertThatThrownBy(() -> SecretFile.readAuthorities(file))
+        .hasMessage(file + " holds no CA whose trust settings allow servers");
   }
 
   @Test
