@@ -103,12 +103,49 @@ final class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"-XX:MaxRAM=512m, true", "-XX:MaxRAM=768m, false", "'', false"})
-  void onlyASmallNodeGetsTheFlagsThatSaveMemory(String options, boolean isSmall) throws Exception {
+  @CsvSource({
+    "KV_JAVA_OPTS=-XX:MaxRAM=512m, true",
+    "JAVA_TOOL_OPTIONS=-XX:MaxRAM=512m, true",
+    "KV_JAVA_OPTS=-XX:MaxRAM=768m, false",
+    "KV_JAVA_OPTS=-XX:MaxRAM=1g JDK_JAVA_OPTIONS=-XX:MaxRAM=512m, false",
+    "KV_JAVA_OPTS=-XX:MaxRAM=1g _JAVA_OPTIONS=-XX:MaxRAM=512m, true",
+    "KV_JAVA_OPTS=, false"
+  })
+  void onlyASmallNodeGetsTheFlagsThatSaveMemory(String variables, boolean isSmall)
+      throws Exception {
     Process launcher =
-        launch(installed("echo \"$*\""), folder.resolve("jdk"), "KV_JAVA_OPTS=" + options);
+        launch(installed("echo \"$*\""), folder.resolve("jdk"), variables.split(" ", -1));
     String flags = output(launcher);
     assertThat(flags.contains("-XX:ArchiveRelocationMode=0")).isEqualTo(isSmall);
+    assertThat(flags.contains("-XX:-ShrinkHeapInSteps")).isEqualTo(isSmall);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0::/slice/node, slice/node/memory.max, true",
+    "0::/slice/node, slice/memory.max, true",
+    "0::/, memory.max, true",
+    "0::/slice/node, slice/other/memory.max, false",
+    "4:memory:/slice/node, memory/slice/memory.limit_in_bytes, true",
+    "4:memory:/docker/id, memory/memory.limit_in_bytes, true",
+    "4:cpu:/slice, memory/slice/memory.limit_in_bytes, false"
+  })
+  void aLimitOnTheCgroupOrAParentMakesANodeSmall(String group, String limit, boolean isSmall)
+      throws Exception {
+    Path groups = folder.resolve("groups");
+    Files.createDirectories(groups.resolve(limit).getParent());
+    Files.writeString(groups.resolve(limit), (512 << 20) + "\n");
+    Path own = Files.writeString(folder.resolve("own"), group + "\n");
+    Path launcher = Files.copy(Path.of("..", "kv"), installed("echo \"$*\"").resolve("kv"));
+    Files.writeString(
+        launcher,
+        Files.readString(launcher)
+            .replace("/proc/self/cgroup", own.toString())
+            .replace("/sys/fs/cgroup", groups.toString()));
+
+    String flags = output(start(launcher, folder.resolve("jdk")));
+
+    assertThat(flags).contains(" -cp ");
     assertThat(flags.contains("-XX:-ShrinkHeapInSteps")).isEqualTo(isSmall);
   }
 
