@@ -17,7 +17,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -80,6 +83,42 @@ final class ServerLoadTest {
     assertThat(received.doubleValue()).isLessThanOrEqualTo(dueInRun);
     assertThat((double) (result.operations() + result.unsent())).isLessThanOrEqualTo(dueInRun);
     assertThat(result.nulls()).isEqualTo(result.operations());
+  }
+
+  @Test
+  void sendsExactlyWhatIsDueByTheClock() throws Exception {
+    AtomicLong nowNs = new AtomicLong();
+    Semaphore received = new Semaphore(0);
+    Window window =
+        new Window() {
+          @Override
+          public void opened() {
+            nowNs.set(399_000_000);
+            try {
+              assertThat(received.tryAcquire(200, 30, TimeUnit.SECONDS)).isTrue();
+            } catch (InterruptedException e) {
+              throw new AssertionError(e);
+            }
+          }
+
+          @Override
+          public void closed() {}
+        };
+    Function<List<String>, String> answer =
+        _ -> {
+          received.release();
+          return "$-1\r\n";
+        };
+    try (ScriptedServer server = new ScriptedServer(answer);
+        LoadGenerator generator = new LoadGenerator(2, nowNs::get)) {
+      ServerLoad load = generator.connect(address(server), null, CONNECTIONS, NO_GREETING);
+
+      PhaseResult result =
+          load.run(phase(gets(), new ForTime(0, 50), 500, null), window, new Cancellation());
+
+      assertThat(received.availablePermits()).as("operations beyond the rate").isZero();
+      assertThat(result.unsent()).isZero();
+    }
   }
 
   @Test
@@ -212,15 +251,7 @@ final class ServerLoadTest {
       @Nullable Replication replication,
       Cancellation cancellation)
       throws Exception {
-    Phase phase =
-        new Phase(
-            workload.commandNames(),
-            workload.streams(CONNECTIONS, 1),
-            workload.maxOperationBytes(),
-            8,
-            limit,
-            rate,
-            replication);
+    Phase phase = phase(workload, limit, rate, replication);
     try (ScriptedServer server = new ScriptedServer(answer);
         LoadGenerator generator = new LoadGenerator(2, System::nanoTime)) {
       ServerLoad load = generator.connect(address(server), null, CONNECTIONS, NO_GREETING);
@@ -230,6 +261,18 @@ final class ServerLoadTest {
       assertThat(window.closed).isEqualTo(1);
       return result;
     }
+  }
+
+  private static Phase phase(
+      Workload workload, Limit limit, double rate, @Nullable Replication replication) {
+    return new Phase(
+        workload.commandNames(),
+        workload.streams(CONNECTIONS, 1),
+        workload.maxOperationBytes(),
+        8,
+        limit,
+        rate,
+        replication);
   }
 
   private static ServerAddress address(ScriptedServer server) {
