@@ -9,6 +9,7 @@ import io.trivet.it.process.Reference;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -24,6 +25,7 @@ final class Replies {
       Pattern.compile("\\bOOM |too large|too much data|needs more memory than");
   private static final Pattern INTERRUPTED =
       Pattern.compile("was rolled back: it (ran|read from disk) too long");
+  private static final Duration SCRIPT_GRACE = Duration.ofSeconds(1);
   private static final Pattern UNAVAILABLE = Pattern.compile("SHARDDOWN|CLUSTERDOWN|LOADING");
 
   private Replies() {}
@@ -67,7 +69,10 @@ final class Replies {
   }
 
   /// Whether the scenario excuses this refusal. The call must then have had no effect.
-  static boolean isExcused(Scenario scenario, DataCommand command, WireReply reply) {
+  ///
+  /// @param elapsed from sending the calls to their last reply
+  static boolean isExcused(
+      Scenario scenario, DataCommand command, WireReply reply, Duration elapsed) {
     if (!reply.isError()) {
       return false;
     }
@@ -85,8 +90,10 @@ final class Replies {
           || (command.name().equals("lcs") && scenario.data() != Data.SMALL);
     }
     if (INTERRUPTED.matcher(reply.text()).find()) {
-      // Each event ends an epoch or stops a node, which a request may delay by one second.
-      return scenario.event() != Event.NONE && scenario.data().isHeavy();
+      // Each event ends an epoch or stops a node. A script may delay that, but a branch may not.
+      return scenario.event() != Event.NONE
+          && scenario.data().isHeavy()
+          && (reply.text().contains("read from disk") || elapsed.compareTo(SCRIPT_GRACE) > 0);
     }
     return scenario.event().stopsNode() && UNAVAILABLE.matcher(reply.text()).find();
   }

@@ -16,6 +16,7 @@ import io.trivet.it.wire.WireReply;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -44,6 +45,7 @@ final class TestCase implements AutoCloseable {
   private final List<WireReply> replies = new ArrayList<>();
   private @Nullable ClientConnection client;
   private boolean isFilled = true;
+  private Duration elapsed = Duration.ZERO;
 
   TestCase(Deployment deployment, Sample sample) throws IOException {
     this.deployment = deployment;
@@ -116,6 +118,7 @@ final class TestCase implements AutoCloseable {
 
   /// Sends the calls and waits for their replies.
   void send() throws IOException {
+    long beganNs = System.nanoTime();
     try {
       scenario.context().run(requireNonNull(client), calls(), replies);
     } catch (EOFException | SocketException | SSLException e) {
@@ -123,6 +126,7 @@ final class TestCase implements AutoCloseable {
         throw e;
       }
     }
+    elapsed = Duration.ofNanos(System.nanoTime() - beganNs);
   }
 
   /// Creates the key for which a blocked client waits.
@@ -292,7 +296,7 @@ final class TestCase implements AutoCloseable {
   }
 
   private boolean isExcused(WireReply reply) {
-    return Replies.isExcused(scenario, command, reply)
+    return Replies.isExcused(scenario, command, reply, elapsed)
         || (addsTooMuch() && Replies.isOverLimit(reply));
   }
 
