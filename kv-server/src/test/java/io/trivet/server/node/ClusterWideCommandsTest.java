@@ -62,6 +62,8 @@ final class ClusterWideCommandsTest {
   void reset() throws IOException {
     for (int node : NODES) {
       RunningServer.await(() -> running.get(node).page("/ready").startsWith("200"));
+      // Transactions across shards need format 2, which the first map gets some seconds later.
+      RunningServer.await(() -> ask(node, "SMOVE", "{a}none", "{b}none", "x").equals("0"));
       RunningServer.await(() -> ask(node, "CONFIG", "RESETSTAT").equals("OK"));
     }
     client = connect(1);
