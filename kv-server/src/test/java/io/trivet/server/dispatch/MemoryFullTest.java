@@ -6,11 +6,15 @@ import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.session.Entrance;
+import io.trivet.storage.page.PageLimits;
+import io.trivet.storage.value.EncodingLimits;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +25,8 @@ final class MemoryFullTest {
       "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
 
   private static final long LARGE_BYTES = 1 << 19;
+  private static final EncodingLimits PAGED =
+      new EncodingLimits(0, 0, 1, 0, 0, 0, 0, 0, 3000, 100, 4096).with(0, new PageLimits(16, 3));
 
   private final NodeFixture node = new NodeFixture(AllCommands.declared());
   private final NodeClient client = node.connect();
@@ -51,7 +57,6 @@ final class MemoryFullTest {
     "MULTI;GET k;PERSIST k;EXEC, 1",
     "MULTI;GET k;DEL k;EXEC, 0",
     "GET k, 0",
-    "BLPOP k 1, 0",
     "UNLINK k, 0"
   })
   void writeWaitsOnceBeforeItLoadsAValue(String requests, int waits) {
@@ -61,10 +66,49 @@ final class MemoryFullTest {
     node.keyspace().spareHeapBytes(LARGE_BYTES);
     node.memoryRoom(-1);
     for (String request : requests.split(";", -1)) {
-      assertThat(client.ask(request.split(" ", -1))).isNotEmpty().doesNotContain("OOM");
+      assertThat(client.ask(request.split(" ", -1))).isNotEmpty().doesNotStartWith("-");
     }
     assertThat(loadsAtWait).hasSize(waits).allMatch(loads -> loads == 0);
     assertThat(node.disk().loads()).isPositive();
+  }
+
+  /// The wait would not count against a timeout.
+  @ParameterizedTest
+  @CsvSource({"LPOP list, 1", "BLPOP list 1, 0"})
+  void onlyAPopThatCannotBlockWaitsBeforeItLoadsAPage(String request, int waits) {
+    node.limits(PAGED);
+    IntStream.range(0, 100).forEach(i -> client.ask("RPUSH", "list", "element" + i));
+    node.evictPages("list");
+    List<Long> awaited = new ArrayList<>();
+    node.memoryRoomOnDemand(-1, awaited::add);
+    node.keyspace().spareHeapBytes(LARGE_BYTES);
+    node.memoryRoom(-1);
+
+    assertThat(client.ask(request.split(" ", -1))).endsWith("\r\nelement0\r\n");
+    assertThat(awaited).hasSize(waits);
+    assertThat(node.disk().loads()).isPositive();
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aWorkerStopsWaitingBeforeItsLoadAtAChangeOfRole() {
+    node.disk().put(0, "k", "v");
+    List<String> waiters = new ArrayList<>();
+    node.memoryRoomOnDemand(
+        -1,
+        _ -> {
+          waiters.add(Thread.currentThread().getName());
+          var _ = node.services().workers().finishSubmitted();
+        });
+    node.keyspace().spareHeapBytes(LARGE_BYTES);
+    node.memoryRoom(-1);
+    node.holdMemoryWaits();
+    client.ask("MULTI");
+    client.ask("KEYS", "none");
+    client.ask("PERSIST", "k");
+
+    assertThat(client.ask("EXEC")).isEqualTo("*2\r\n*0\r\n:0\r\n");
+    assertThat(waiters).containsExactly("worker-0");
   }
 
   @Test

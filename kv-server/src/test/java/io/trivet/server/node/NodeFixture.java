@@ -81,6 +81,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -131,6 +132,7 @@ public final class NodeFixture implements AutoCloseable {
   private volatile long mostRoomBytes;
   private volatile LongConsumer onMemoryWait = _ -> {};
   private volatile boolean hasPinnedWhileWaiting;
+  private volatile CompletableFuture<?> memoryWaitEnd = CompletableFuture.completedFuture(null);
   private final AtomicLong lastClientId;
   private volatile long mostClients = 1_000;
   private volatile Session lastAccepted;
@@ -601,6 +603,11 @@ public final class NodeFixture implements AutoCloseable {
     onMemoryWait = onWait;
   }
 
+  /// Leaves later waits for memory pending until [#close], as during a slow checkpoint.
+  public void holdMemoryWaits() {
+    memoryWaitEnd = new CompletableFuture<>();
+  }
+
   /// Whether a request has waited for memory and said that it pins data.
   public boolean hasPinnedWhileWaiting() {
     return hasPinnedWhileWaiting;
@@ -638,7 +645,14 @@ public final class NodeFixture implements AutoCloseable {
         if (bytes > roomBytes && bytes <= mostRoomBytes) {
           roomBytes = bytes;
         }
-        completion.done(isFor(bytes, isCollection) ? null : new MemoryFullException(bytes));
+        Runnable end =
+            () ->
+                completion.done(isFor(bytes, isCollection) ? null : new MemoryFullException(bytes));
+        if (memoryWaitEnd.isDone()) {
+          end.run();
+        } else {
+          var _ = memoryWaitEnd.thenRun(end);
+        }
       }
     };
   }
@@ -691,6 +705,7 @@ public final class NodeFixture implements AutoCloseable {
 
   @Override
   public void close() {
+    memoryWaitEnd.complete(null);
     access.scripts().close();
     workers.close();
     try {

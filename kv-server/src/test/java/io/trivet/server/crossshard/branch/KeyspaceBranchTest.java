@@ -515,6 +515,21 @@ final class KeyspaceBranchTest {
   }
 
   @Test
+  void aBranchThatHoldsTheWholeShardChangesLoadedValuesWithoutAWait() {
+    node.disk().put(0, "cold", "v");
+    List<Long> awaited = new ArrayList<>();
+    node.memoryRoomOnDemand(-1, awaited::add);
+    node.keyspace().spareHeapBytes(DRAFTS_BYTES);
+    node.memoryRoom(-1);
+    BranchDriver writer = open().hold(new Claim.Shard(true));
+
+    assertThat(writer.run("EXPIRE cold 100")).isEqualTo(Reply.integer(1));
+
+    assertThat(node.disk().loads()).isPositive();
+    assertThat(awaited).isEmpty();
+  }
+
+  @Test
   void anUnreadableKeyRefusesTheBranchAndAReleaseEndsALoad() {
     node.disk().put(0, "damaged", "1");
     node.disk().damage("damaged");
