@@ -134,6 +134,7 @@ final class ClusterTierIT {
         IntStream.range(0, 2_500)
             .mapToObj(i -> "SET filler" + i + " " + ColdData.value(i))
             .toArray(String[]::new));
+    first.run("SAVE"); // only clean entries are evicted, which would otherwise be the hot ones
     try (Wire wire = cluster.connect(1)) {
       ColdData.verify(wire, 4);
       ColdData.verify(wire, 4);
@@ -143,6 +144,9 @@ final class ClusterTierIT {
     new TierInfo(cluster.port(2)).awaitLastRead();
 
     store.proxy.set(StoreProxy.Mode.HUNG);
+    try (Wire primary = cluster.connect(1)) {
+      ColdData.verify(primary, 4);
+    }
     cluster.kill(1);
     cluster.served(3, "SET", "new", "1");
 
