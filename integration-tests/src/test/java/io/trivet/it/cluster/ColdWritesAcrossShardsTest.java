@@ -76,9 +76,7 @@ final class ColdWritesAcrossShardsTest {
             .as("%s", reply)
             .extracting(WireReply::text)
             .containsExactly("OK", "OK");
-        String info = wire.call("INFO", "memory").text();
-        long usedBytes = Long.parseLong(info.replaceFirst("(?s).*\\sused_memory:(\\d+).*", "$1"));
-        peakBytes = Math.max(peakBytes, usedBytes);
+        peakBytes = Math.max(peakBytes, wire.usedMemory());
       }
     }
     return peakBytes;

@@ -72,7 +72,7 @@ final class ColdWritesTest {
       long peakBytes = 0;
       for (int i = 0; i < keys * templates.length; i++) {
         assertThat(client.read().isError()).isFalse();
-        peakBytes = Math.max(peakBytes, usedBytes(observer));
+        peakBytes = Math.max(peakBytes, observer.usedMemory());
       }
       assertThat(peakBytes >> 20).as("the peak in MiB").isLessThan(2 * LIMIT_MB);
     }
@@ -92,15 +92,10 @@ final class ColdWritesTest {
       assertThat(script.call("SAVE").text()).isEqualTo("OK");
       script.send(request);
       script.flush();
-      Patience.until(() -> "the script fills memory", () -> usedBytes(writer) > 11_000_000);
+      Patience.until(() -> "the script fills memory", () -> writer.usedMemory() > 11_000_000);
 
       assertThat(writer.call("SET", "{b}", "x".repeat(300_000)).text()).isEqualTo("OK");
       assertThat(script.read().text()).isEqualTo("12");
     }
-  }
-
-  private static long usedBytes(Wire wire) throws IOException {
-    String info = wire.call("INFO", "memory").text();
-    return Long.parseLong(info.replaceFirst("(?s).*\\sused_memory:(\\d+).*", "$1"));
   }
 }

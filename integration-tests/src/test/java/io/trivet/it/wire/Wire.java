@@ -91,6 +91,12 @@ public final class Wire implements AutoCloseable {
     return read();
   }
 
+  /// The server's `used_memory`, in bytes.
+  public long usedMemory() throws IOException {
+    String info = call("INFO", "memory").text();
+    return Long.parseLong(info.replaceFirst("(?s).*\\sused_memory:(\\d+).*", "$1"));
+  }
+
   /// Adds a request to the pipeline.
   public void send(List<String> words) throws IOException {
     line('*', words.size());
