@@ -1,13 +1,12 @@
 package io.trivet.server.dispatch;
 
+import static io.trivet.server.node.NodeFixture.PAGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.session.Entrance;
-import io.trivet.storage.page.PageLimits;
-import io.trivet.storage.value.EncodingLimits;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,8 +24,6 @@ final class MemoryFullTest {
       "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
 
   private static final long LARGE_BYTES = 1 << 19;
-  private static final EncodingLimits PAGED =
-      new EncodingLimits(0, 0, 1, 0, 0, 0, 0, 0, 3000, 100, 4096).with(0, new PageLimits(16, 3));
 
   private final NodeFixture node = new NodeFixture(AllCommands.declared());
   private final NodeClient client = node.connect();

@@ -69,6 +69,7 @@ import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.memory.RequestBudget;
+import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.reservation.Reservations;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.OwnedTxn;
@@ -91,6 +92,10 @@ import org.jspecify.annotations.Nullable;
 
 /// One node in memory: commands as clients meet them, from the request to the bytes of the reply.
 public final class NodeFixture implements AutoCloseable {
+  /// Every collection gets tiny pages.
+  public static final EncodingLimits PAGED =
+      new EncodingLimits(0, 0, 1, 0, 0, 0, 0, 0, 3000, 100, 4096).with(0, new PageLimits(16, 3));
+
   /// Those of the JVM alone; one for all tests, for it listens to the collector.
   private static final Metrics METRICS = new Metrics();
 

@@ -1,6 +1,6 @@
 package io.trivet.server.crossshard.branch;
 
-import static io.trivet.server.crossshard.branch.BranchDriver.PAGED;
+import static io.trivet.server.node.NodeFixture.PAGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;

@@ -16,9 +16,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.draft.DraftBatches;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.value.Bytes;
-import io.trivet.storage.value.EncodingLimits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class BranchDriver {
   static final int HOME = 7;
   static final AttemptId ATTEMPT = new AttemptId(HOME, 1, 1);
-
-  /// Every collection gets tiny pages.
-  static final EncodingLimits PAGED =
-      new EncodingLimits(0, 0, 1, 0, 0, 0, 0, 0, 3000, 100, 4096).with(0, new PageLimits(16, 3));
 
   private static final int MAX_SETTLES = 200;
 

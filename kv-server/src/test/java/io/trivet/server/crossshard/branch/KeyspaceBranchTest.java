@@ -1,8 +1,8 @@
 package io.trivet.server.crossshard.branch;
 
-import static io.trivet.server.crossshard.branch.BranchDriver.PAGED;
 import static io.trivet.server.crossshard.branch.BranchDriver.exclusive;
 import static io.trivet.server.crossshard.branch.BranchDriver.shared;
+import static io.trivet.server.node.NodeFixture.PAGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.SlotRange;
@@ -512,6 +512,23 @@ final class KeyspaceBranchTest {
     writer.run(command);
 
     assertThat(awaited).hasSize(waits);
+  }
+
+  @Test
+  void aBranchThatWaitsForMemoryDelaysOnlyReadsOfItsKeys() {
+    client.ask("SET", "hot", "v");
+    node.disk().put(0, "cold", "v");
+    node.keyspace().spareHeapBytes(DRAFTS_BYTES);
+    node.memoryRoom(-1);
+    node.holdMemoryWaits();
+    BranchDriver writer = open().hold(exclusive("cold"));
+
+    assertThat(writer.attempt(writer.step(Caller.PLAIN, "EXPIRE cold 100"))).isNull();
+
+    assertThat(other.ask("GET", "hot")).isEqualTo("$1\r\nv\r\n");
+    assertThat(client.ask("TTL", "cold")).isEmpty();
+    writer.branch.release();
+    assertThat(client.take()).isEqualTo(":-1\r\n");
   }
 
   @Test
