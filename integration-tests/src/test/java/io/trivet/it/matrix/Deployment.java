@@ -35,6 +35,11 @@ final class Deployment implements AutoCloseable {
   static final int NODE_MB = 512;
 
   private static final int REPLY_TIMEOUT_MS = 120_000;
+
+  /// Cases share slots, and one whose script sorts cold data on a node that has just started can
+  /// exceed the default. The other cases would then rightly get BUSY.
+  private static final int BUSY_THRESHOLD_MS = 15_000;
+
   private static final int FILLER_BYTES = 20_000;
   private static final Pattern SHORT_PAUSE = Pattern.compile(" Pause .* [1-4]?\\d?\\d\\.\\d+ms$");
   private static final String LAUNCHER = System.getProperty("trivet.matrix.launcher", "");
@@ -80,6 +85,7 @@ final class Deployment implements AutoCloseable {
   List<DataCommand> start() throws IOException {
     cluster.options("--maxmemory=" + server.maxMemoryBytes(), "--enable-debug-command=yes");
     cluster.options("--wal-segment-size=8mb", "--wal-keep-size=16mb");
+    cluster.options("--busy-reply-threshold=" + BUSY_THRESHOLD_MS);
     switch (server) {
       case EVICTING -> cluster.options("--maxmemory-policy=volatile-ttl");
       case NO_PERSISTENCE -> cluster.options("--persistence=none");
