@@ -60,6 +60,9 @@ final class SimCopy implements SimPart {
   /// Whether a test has corrupted its files.
   boolean isCorrupted;
 
+  /// Where its log begins since [#takeImage]; 0 if it has taken none.
+  long imageRedoSequence;
+
   /// Where its log ended before a rollback across a reboot that it may not detect; null if none.
   @Nullable LogPosition endBeforeRollback;
 
@@ -223,6 +226,7 @@ final class SimCopy implements SimPart {
     promises = new SimDisk(world.random.split());
     store = new SimStore(world.random.split());
     images.forgetAll();
+    imageRedoSequence = 0;
     names.clear();
   }
 
@@ -238,6 +242,7 @@ final class SimCopy implements SimPart {
         promises.syncDirectory();
       }
       new LogBeginning(image.redoSequence(), image.endSequence()).replaceLog(log, image.epochs());
+      imageRedoSequence = image.redoSequence();
       world.after(IMAGE_KEPT_NS, image.pin()::close);
     } catch (IOException e) {
       throw new AssertionError("no image of " + primary, e);
@@ -366,6 +371,7 @@ final class SimCopy implements SimPart {
     log = new SimDisk(world.random.split());
     store = new SimStore(world.random.split());
     images.forgetAll();
+    imageRedoSequence = 0;
     names.clear();
     crashAtCall = -1;
     setAside++;

@@ -355,13 +355,15 @@ final class SimulatedGroup {
     return keys.get(index);
   }
 
-  /// A copy wants the image of another. Where logs are pruned, or the other could not read its own,
-  /// it starts anew with one, if the other is primary still. Elsewhere one may be wanted only
-  /// because the checkpoint shows what a primary had committed alone, and an empty copy takes its
-  /// place.
+  /// A copy wants the image of another. Where logs are pruned, or the other could not read its own
+  /// or has only a later part since its own image, it starts anew with one, if the other is primary
+  /// still. Elsewhere one may be wanted only because the checkpoint shows what a primary had
+  /// committed alone, and an empty copy takes its place.
   void wantsImage(SimServer server, ImageWanted cause) {
     SimCopy peer = peerOf(server.copy());
-    boolean isPruned = options.log().retainedBytes() < LogOptions.defaults().retainedBytes();
+    boolean isPruned =
+        options.log().retainedBytes() < LogOptions.defaults().retainedBytes()
+            || server.storage().log().appendedSequence() < peer.imageRedoSequence;
     if (isPruned || peer.hasFailed() || peer.isCorrupted || server.copy().isCorrupted) {
       machines.died(server.machine());
       SimServer primary = peer.server();

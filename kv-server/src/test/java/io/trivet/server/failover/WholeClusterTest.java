@@ -30,7 +30,7 @@ final class WholeClusterTest {
     long recovered = 0;
     long lostDisks = 0;
     long runs = 0;
-    for (long seed : SEEDS) {
+    for (long seed : SEEDS.withRegressions(29939773)) {
       runs++;
       SimulatedCluster cluster = run(seed, SimPlant.NONE);
       answers += cluster.groups.stream().mapToLong(group -> group.watch.answers()).sum();
