@@ -14,6 +14,7 @@ import io.trivet.server.execute.RequestState;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.thread.RootTask;
+import io.trivet.storage.memory.PinnedData;
 import java.util.concurrent.TimeUnit;
 
 /// Holds requests of one event loop back while log, memory or the way to subscribers has no room
@@ -118,9 +119,9 @@ final class Backpressure {
     if (!isCollection && services.memoryRoom().isFor(bytes, false)) {
       return false;
     }
-    boolean isPinning = coldWaits.pinsData(client);
+    PinnedData pinned = coldWaits.pinned(client);
     if (session.needsMemory(spec)) {
-      services.memoryRoom().await(bytes, isCollection, isPinning, coldWaits.resumption(client));
+      services.memoryRoom().await(bytes, isCollection, pinned, coldWaits.resumption(client));
       return true;
     }
     // A script that only deletes must run when no room will come; its other writes are refused
@@ -132,7 +133,7 @@ final class Backpressure {
     }
     services
         .memoryRoom()
-        .await(bytes, isCollection, isPinning, coldWaits.resumptionEvenWithoutRoom(client));
+        .await(bytes, isCollection, pinned, coldWaits.resumptionEvenWithoutRoom(client));
     return true;
   }
 

@@ -132,7 +132,7 @@ final class BlockedRetries {
               .await(
                   progress.policy.bytesToAwait(),
                   need.isCollection(),
-                  progress.reads.pinsData(),
+                  progress.reads.pinned(),
                   suspend(client, waiting, progress));
       case Abort.Contended contended -> fail(client, progress, contended.error());
       case Abort.OtherShard _ -> throw new IllegalStateException("a blocking command is no script");

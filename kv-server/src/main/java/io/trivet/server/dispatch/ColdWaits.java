@@ -11,6 +11,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.memory.PinnedData;
 import io.trivet.storage.txn.Draws;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -124,10 +125,10 @@ final class ColdWaits {
     return wait != null && wait.reads.keepsValues();
   }
 
-  /// [ColdReads#pinsData] of the client's current request.
-  boolean pinsData(Client client) {
+  /// [ColdReads#pinned] of the client's current request.
+  PinnedData pinned(Client client) {
     Wait wait = waits.get(client);
-    return wait != null && wait.reads.pinsData();
+    return wait == null ? PinnedData.NONE : wait.reads.pinned();
   }
 
   /// Whether the request that the client gives now misses too many pages for an event loop.
@@ -198,7 +199,9 @@ final class ColdWaits {
     if (waits.get(client) != wait) {
       return; // the client is gone
     }
-    if (wait.mayRestart && DraftRestart.lacksMemory(failure)) {
+    if (wait.mayRestart
+        && (DraftRestart.lacksMemory(failure)
+            || DraftRestart.isBlockedByOwnReads(client.session(), wait.reads, failure))) {
       wait.needsDraft = true;
       wait.reads.end();
       room.await(0, false, resumption(client)); // or it would find memory full of what it has read

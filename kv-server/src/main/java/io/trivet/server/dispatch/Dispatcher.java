@@ -521,7 +521,7 @@ public final class Dispatcher implements AutoCloseable {
         .await(
             policy.bytesToAwait(),
             need.isCollection(),
-            coldWaits.pinsData(client),
+            coldWaits.pinned(client),
             coldWaits.resumption(client));
     return RequestState.AGAIN;
   }

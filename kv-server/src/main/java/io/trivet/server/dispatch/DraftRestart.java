@@ -1,17 +1,20 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.command.ChunkLimits;
 import io.trivet.server.command.ChunkedHandler;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.ScriptRunner;
 import io.trivet.server.command.ShardStrategy;
+import io.trivet.server.execute.ColdReads;
 import io.trivet.server.route.CrossShardRules;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.StorageFacts;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.memory.PinnedData;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +50,16 @@ final class DraftRestart {
         && need.isCollection()
         && !need.endsTransaction()
         && need.bytes() <= storage.collectionLimitBytes() / 2;
+  }
+
+  /// Whether a wait for memory may have failed because of the data that the request itself pins.
+  /// Never in a cache, where the restart could stop eviction.
+  static boolean isBlockedByOwnReads(
+      Session session, ColdReads reads, @Nullable IOException failure) {
+    return failure instanceof MemoryFullException full
+        && !full.isOverLimit()
+        && reads.pinned() != PinnedData.NONE
+        && !ChunkLimits.isCache(session.server());
   }
 
   /// Whether a load has failed for lack of memory.

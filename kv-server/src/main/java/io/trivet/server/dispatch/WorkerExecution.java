@@ -384,9 +384,11 @@ final class WorkerExecution {
       long bytes = policy.bytesToAwait();
       IOException failure =
           awaitEnd(done ->
-              services.memoryRoom().await(bytes, need.isCollection(), reads.pinsData(), done));
-      if (DraftRestart.isCrowdedOut(need, job.client.session().server().storage(), failure)
-          && !ChunkLimits.isCache(job.client.session().server())) { // it could stop eviction
+              services.memoryRoom().await(bytes, need.isCollection(), reads.pinned(), done));
+      Session session = job.client.session();
+      if (DraftRestart.isBlockedByOwnReads(session, reads, failure)
+          || (DraftRestart.isCrowdedOut(need, session.server().storage(), failure)
+              && !ChunkLimits.isCache(session.server()))) { // it could stop eviction
         restartAsDraftIfPossible();
       }
       return failure == null ? null : ErrorReplies.coldRead(failure);

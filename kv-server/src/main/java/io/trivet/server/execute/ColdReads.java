@@ -3,6 +3,7 @@ package io.trivet.server.execute;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.memory.PinnedData;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class ColdReads {
   /// A walk may pin so many bytes, or a few large elements.
   private static final long MOST_PASSING_BYTES = 2 << 20;
 
+  private static final int FEW_READS = 8;
   private static final int FEW_PAGES = 8;
   private static final int MANY_PAGES = 256;
 
@@ -79,8 +81,11 @@ public final class ColdReads {
 
   /// Whether what it keeps may be what fills memory. A read of metadata also loads a value that is
   /// not large, so several keys count even without [#keepsValues].
-  public boolean pinsData() {
-    return reads.size() > 1 || keepsValues() || keepsManyPages();
+  public PinnedData pinned() {
+    if (reads.size() > FEW_READS || keepsManyPages()) {
+      return PinnedData.MUCH;
+    }
+    return reads.size() > 1 || keepsValues() ? PinnedData.LITTLE : PinnedData.NONE;
   }
 
   /// Whether the command had better read its pages itself, in a lasting transaction.

@@ -1,5 +1,7 @@
 package io.trivet.server.execute;
 
+import io.trivet.storage.memory.PinnedData;
+
 /// Memory for what commands bring.
 ///
 /// Threads: any.
@@ -15,7 +17,7 @@ public interface MemoryRoom {
 
         @Override
         public void await(
-            long bytes, boolean isCollection, boolean isPinning, ColdLoader.Completion completion) {
+            long bytes, boolean isCollection, PinnedData pinned, ColdLoader.Completion completion) {
           completion.done(null);
         }
       };
@@ -36,17 +38,16 @@ public interface MemoryRoom {
   /// Waits until there is room; `completion` hears of it, or that there will be none, on any
   /// thread.
   ///
-  /// @param isPinning see [ColdReads#pinsData]; such a request is refused before other writes,
-  ///   because its own data may be what fills memory
-  void await(long bytes, boolean isCollection, boolean isPinning, ColdLoader.Completion completion);
+  /// @param pinned see [ColdReads#pinned]
+  void await(long bytes, boolean isCollection, PinnedData pinned, ColdLoader.Completion completion);
 
   /// See [io.trivet.storage.upkeep.Evictor#awaitBeforeLoad].
   default void awaitBeforeLoad(Runnable end) {
     await(0, false, _ -> end.run());
   }
 
-  /// [#await(long, boolean, boolean, ColdLoader.Completion)] for a request that pins no data.
+  /// [#await(long, boolean, PinnedData, ColdLoader.Completion)] for a request that pins no data.
   default void await(long bytes, boolean isCollection, ColdLoader.Completion completion) {
-    await(bytes, isCollection, false, completion);
+    await(bytes, isCollection, PinnedData.NONE, completion);
   }
 }

@@ -18,6 +18,7 @@ import io.trivet.server.view.StorageFacts;
 import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.member.Storage;
+import io.trivet.storage.memory.PinnedData;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
@@ -181,8 +182,8 @@ final class StoredData implements NodeData {
 
       @Override
       public void await(
-          long bytes, boolean isCollection, boolean isPinning, ColdLoader.Completion completion) {
-        storage.evictor().await(bytes, isCollection, isPinning, completion::done);
+          long bytes, boolean isCollection, PinnedData pinned, ColdLoader.Completion completion) {
+        storage.evictor().await(bytes, isCollection, pinned, completion::done);
       }
 
       @Override

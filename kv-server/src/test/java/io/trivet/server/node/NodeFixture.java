@@ -68,6 +68,7 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.memory.PinnedData;
 import io.trivet.storage.memory.RequestBudget;
 import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.reservation.Reservations;
@@ -642,8 +643,8 @@ public final class NodeFixture implements AutoCloseable {
 
       @Override
       public void await(
-          long bytes, boolean isCollection, boolean isPinning, ColdLoader.Completion completion) {
-        if (isPinning) {
+          long bytes, boolean isCollection, PinnedData pinned, ColdLoader.Completion completion) {
+        if (pinned != PinnedData.NONE) {
           hasPinnedWhileWaiting = true;
         }
         onMemoryWait.accept(bytes);

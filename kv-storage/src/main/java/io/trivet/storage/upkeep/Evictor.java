@@ -5,6 +5,7 @@ import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.memory.MemoryShare;
+import io.trivet.storage.memory.PinnedData;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.upkeep.MemoryWaits.Kind;
@@ -86,7 +87,8 @@ public final class Evictor implements ReadRoom {
   private static final long UNKNOWN = -1;
 
   /// Waits that keep data in memory, in the order in which they are refused.
-  private static final List<Kind> PINNING_KINDS = List.of(Kind.BULK_READ, Kind.PINNING_WRITE);
+  private static final List<Kind> PINNING_KINDS =
+      List.of(Kind.BULK_READ, Kind.BULK_WRITE, Kind.PINNING_WRITE);
 
   private final Keyspace keyspace;
   private final Residence residence;
@@ -311,17 +313,14 @@ public final class Evictor implements ReadRoom {
   /// @param end hears null if there is room, or that there will be none: at once, or on the
   ///   housekeeping's thread
   public void await(long bytes, boolean isCollection, Consumer<@Nullable MemoryFullException> end) {
-    await(bytes, isCollection, false, end);
+    await(bytes, isCollection, PinnedData.NONE, end);
   }
 
   /// The same for a request that may pin data.
-  ///
-  /// @param isPinning whether the request keeps data that it has read from disk in memory while it
-  ///   waits; then it is refused before other writes
   public void await(
       long bytes,
       boolean isCollection,
-      boolean isPinning,
+      PinnedData pinned,
       Consumer<@Nullable MemoryFullException> end) {
     if (!policy.deletes()
         && bytes > limitBytes() / WORKING_SET_RATIO
@@ -334,7 +333,12 @@ public final class Evictor implements ReadRoom {
         || (isCollection && bytes > memory.collectionBytes() >> COMMAND_SHIFT)) {
       end.accept(MemoryFullException.overLimit(bytes));
     } else {
-      Kind kind = isPinning ? Kind.PINNING_WRITE : Kind.WRITE;
+      Kind kind =
+          switch (pinned) {
+            case NONE -> Kind.WRITE;
+            case LITTLE -> Kind.PINNING_WRITE;
+            case MUCH -> Kind.BULK_WRITE;
+          };
       waits.add(new MemoryWaits.Wait(bytes, isCollection, kind, end));
       memoryIsShort.run();
     }

@@ -40,6 +40,8 @@ final class MemoryWaits {
     WRITE,
     /// Pins data that it has read from disk, which its refusal frees.
     PINNING_WRITE,
+    /// The same with many keys or pages.
+    BULK_WRITE,
     READ,
     /// Refused only if the store takes nothing.
     PATIENT_READ,
@@ -57,7 +59,7 @@ final class MemoryWaits {
   record Wait(
       long bytes, boolean isCollection, Kind kind, Consumer<@Nullable MemoryFullException> end) {
     boolean isRead() {
-      return kind != Kind.WRITE && kind != Kind.PINNING_WRITE;
+      return kind != Kind.WRITE && kind != Kind.PINNING_WRITE && kind != Kind.BULK_WRITE;
     }
 
     boolean isPatient() {

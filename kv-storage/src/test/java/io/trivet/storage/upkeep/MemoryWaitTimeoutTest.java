@@ -7,6 +7,7 @@ import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.memory.MemoryShare;
+import io.trivet.storage.memory.PinnedData;
 import io.trivet.storage.memory.ProcessMemory;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -270,7 +271,7 @@ final class MemoryWaitTimeoutTest {
     isCheckpointing = false;
     pinnedBytes = 2 * MAX_BYTES;
     await("small", 100);
-    evictor.await(100, false, true, recordEnd("pinning"));
+    evictor.await(100, false, PinnedData.LITTLE, recordEnd("pinning"));
 
     step();
     step();
@@ -283,11 +284,26 @@ final class MemoryWaitTimeoutTest {
   }
 
   @Test
+  void aWriteThatPinsLittleOutwaitsOneThatPinsMuch() {
+    isCheckpointing = false;
+    pinnedBytes = 2 * MAX_BYTES;
+    evictor.await(100, false, PinnedData.LITTLE, recordEnd("little"));
+    evictor.await(100, false, PinnedData.MUCH, recordEnd("much"));
+
+    step();
+    step();
+    pinnedBytes = 0;
+    step();
+
+    assertThat(ended).containsExactly("much refused at 5000", "little served at 10000");
+  }
+
+  @Test
   void aPinningWriteThatFitsIsServedWhenTheWriteBeforeItIsRefused() {
     isCheckpointing = false;
     pinnedBytes = 2 * MAX_BYTES;
     await("large", MAX_BYTES / 2);
-    evictor.await(100, false, true, recordEnd("pinning"));
+    evictor.await(100, false, PinnedData.LITTLE, recordEnd("pinning"));
     pinnedBytes = MAX_BYTES * 3 / 4;
 
     step();
@@ -301,7 +317,7 @@ final class MemoryWaitTimeoutTest {
     isCheckpointing = false;
     pinnedBytes = 2 * MAX_BYTES;
     await("small", 100);
-    evictor.await(100, false, true, recordEnd("pinning"));
+    evictor.await(100, false, PinnedData.LITTLE, recordEnd("pinning"));
     whileWaiting =
         () -> {
           step();
@@ -312,7 +328,7 @@ final class MemoryWaitTimeoutTest {
 
     whileWaiting = () -> {};
     step();
-    evictor.await(100, false, true, recordEnd("repeated"));
+    evictor.await(100, false, PinnedData.LITTLE, recordEnd("repeated"));
     step();
 
     assertThat(ended)

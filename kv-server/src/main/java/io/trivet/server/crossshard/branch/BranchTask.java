@@ -225,7 +225,7 @@ final class BranchTask {
           branches
               .services
               .memoryRoom()
-              .await(policy.bytesToAwait(), need.isCollection(), reads.pinsData(), this::waited);
+              .await(policy.bytesToAwait(), need.isCollection(), reads.pinned(), this::waited);
       case Abort.Contended _ -> refuse(new Outcome.HeapShort());
       case Abort.SlotTaken _ -> awaitLongRun();
       case Abort.Reserved(Claims claims) -> {

@@ -7,6 +7,7 @@ import io.trivet.server.execute.TxnRunner;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.memory.PinnedData;
 import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
 import java.util.Collection;
@@ -52,7 +53,8 @@ public final class FrameCommits implements FrameRunner {
   @Override
   public void awaitRoom(
       NoRoomException need, boolean isPinning, Consumer<@Nullable IOException> done) {
-    services.memoryRoom().await(need.bytes(), need.isCollection(), isPinning, done::accept);
+    PinnedData pinned = isPinning ? PinnedData.MUCH : PinnedData.NONE;
+    services.memoryRoom().await(need.bytes(), need.isCollection(), pinned, done::accept);
   }
 
   @Override
