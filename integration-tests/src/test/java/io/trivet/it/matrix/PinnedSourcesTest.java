@@ -38,6 +38,7 @@ final class PinnedSourcesTest {
     BITOP,
     BITOP_TO_ANOTHER_SHARD,
     COPY_AFTER_READS,
+    SET_AFTER_READS,
     /// KEYS moves a transaction to a worker.
     COPY_AFTER_KEYS;
 
@@ -57,7 +58,10 @@ final class PinnedSourcesTest {
         calls.add(new Call(List.of("KEYS", "none"), List.of(), List.of()));
       }
       keys.forEach(key -> calls.add(Call.of("GETRANGE", key, "0", "0")));
-      calls.add(new Call(List.of("COPY", keys.getFirst(), target), List.of(), List.of(target)));
+      calls.add(
+          this == SET_AFTER_READS
+              ? Call.of("SET", target, VALUE)
+              : new Call(List.of("COPY", keys.getFirst(), target), List.of(), List.of(target)));
       return calls;
     }
   }

@@ -14,7 +14,6 @@ import io.trivet.server.execute.RequestState;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.thread.RootTask;
-import io.trivet.storage.memory.PinnedData;
 import java.util.concurrent.TimeUnit;
 
 /// Holds requests of one event loop back while log, memory or the way to subscribers has no room
@@ -119,9 +118,8 @@ final class Backpressure {
     if (!isCollection && services.memoryRoom().isFor(bytes, false)) {
       return false;
     }
-    PinnedData pinned = coldWaits.pinned(client);
     if (session.needsMemory(spec)) {
-      services.memoryRoom().await(bytes, isCollection, pinned, coldWaits.resumption(client));
+      coldWaits.awaitRoom(client, bytes, isCollection);
       return true;
     }
     // A script that only deletes must run when no room will come; its other writes are refused
@@ -131,9 +129,7 @@ final class Backpressure {
         || coldWaits.foundNoRoom(client)) {
       return false;
     }
-    services
-        .memoryRoom()
-        .await(bytes, isCollection, pinned, coldWaits.resumptionEvenWithoutRoom(client));
+    coldWaits.awaitRoomIfAny(client, bytes, isCollection);
     return true;
   }
 

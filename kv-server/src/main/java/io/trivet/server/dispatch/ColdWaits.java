@@ -11,7 +11,6 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.memory.PinnedData;
 import io.trivet.storage.txn.Draws;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -125,12 +124,6 @@ final class ColdWaits {
     return wait != null && wait.reads.keepsValues();
   }
 
-  /// [ColdReads#pinned] of the client's current request.
-  PinnedData pinned(Client client) {
-    Wait wait = waits.get(client);
-    return wait == null ? PinnedData.NONE : wait.reads.pinned();
-  }
-
   /// Whether the request that the client gives now misses too many pages for an event loop.
   boolean needsWorker(Client client) {
     Wait wait = waits.isEmpty() ? null : waits.get(client);
@@ -155,18 +148,59 @@ final class ColdWaits {
     Wait wait = waitOf(client);
     wait.count++;
     wait.isPending = true;
-    return failure -> client.onLoop(() -> resume(client, wait, failure));
+    return onLoop(client, wait, failure -> resume(client, wait, failure));
   }
 
-  /// The same for a wait for memory whose failure does not refuse the request.
-  ColdLoader.Completion resumptionEvenWithoutRoom(Client client) {
+  /// Resumes the client when memory has room for so many bytes, or to refuse its request.
+  void awaitRoom(Client client, long bytes, boolean isCollection) {
+    awaitRoom(client, bytes, isCollection, failure -> resume(client, waitOf(client), failure));
+  }
+
+  /// The same for a request that runs even if no room comes.
+  void awaitRoomIfAny(Client client, long bytes, boolean isCollection) {
+    awaitRoom(
+        client,
+        bytes,
+        isCollection,
+        failure -> {
+          Wait wait = waitOf(client);
+          wait.foundNoRoom = failure != null;
+          resume(client, wait, null);
+        });
+  }
+
+  /// A request that finds room only without the data that it pins takes the [DraftRestart].
+  ///
+  /// @param end runs on the loop, unless the client is gone
+  private void awaitRoom(
+      Client client, long bytes, boolean isCollection, ColdLoader.Completion end) {
     Wait wait = waitOf(client);
     wait.count++;
     wait.isPending = true;
+    ColdLoader.Completion afterRelease =
+        failure -> {
+          wait.needsDraft = failure == null;
+          end.done(failure);
+        };
+    ColdLoader.Completion first =
+        failure -> {
+          if (wait.mayRestart
+              && DraftRestart.isBlockedByOwnReads(client.session(), wait.reads, failure)) {
+            wait.reads.end();
+            room.await(bytes, isCollection, onLoop(client, wait, afterRelease));
+          } else {
+            end.done(failure);
+          }
+        };
+    room.await(bytes, isCollection, wait.reads.pinned(), onLoop(client, wait, first));
+  }
+
+  private ColdLoader.Completion onLoop(Client client, Wait wait, ColdLoader.Completion end) {
     return failure ->
         client.onLoop(() -> {
-          wait.foundNoRoom = failure != null;
-          resume(client, wait, null);
+          if (waits.get(client) == wait) { // or the client is gone
+            end.done(failure);
+          }
         });
   }
 
@@ -196,12 +230,7 @@ final class ColdWaits {
   }
 
   private void resume(Client client, Wait wait, @Nullable IOException failure) {
-    if (waits.get(client) != wait) {
-      return; // the client is gone
-    }
-    if (wait.mayRestart
-        && (DraftRestart.lacksMemory(failure)
-            || DraftRestart.isBlockedByOwnReads(client.session(), wait.reads, failure))) {
+    if (wait.mayRestart && DraftRestart.lacksMemory(failure)) {
       wait.needsDraft = true;
       wait.reads.end();
       room.await(0, false, resumption(client)); // or it would find memory full of what it has read

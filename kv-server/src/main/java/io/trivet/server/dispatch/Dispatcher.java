@@ -516,13 +516,7 @@ public final class Dispatcher implements AutoCloseable {
     if (refusal != null) {
       return refuse(client.session(), spec, refusal);
     }
-    services
-        .memoryRoom()
-        .await(
-            policy.bytesToAwait(),
-            need.isCollection(),
-            coldWaits.pinned(client),
-            coldWaits.resumption(client));
+    coldWaits.awaitRoom(client, policy.bytesToAwait(), need.isCollection());
     return RequestState.AGAIN;
   }
 

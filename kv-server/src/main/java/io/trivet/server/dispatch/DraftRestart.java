@@ -18,9 +18,9 @@ import io.trivet.storage.memory.PinnedData;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// A script or EXEC whose cold values do not fit in memory together starts again as a coordinated
-/// transaction, which needs only a few of them at a time (ADR 0102). So does a command that can
-/// store its result in chunks (ADR 0115).
+/// A script or EXEC whose cold values do not fit in memory together, or leave no room for its
+/// writes, starts again as a coordinated transaction, which needs only a few of them at a time (ADR
+/// 0102). So does a command that can store its result in chunks (ADR 0115).
 final class DraftRestart {
   private DraftRestart() {}
 

@@ -386,10 +386,14 @@ final class WorkerExecution {
           awaitEnd(done ->
               services.memoryRoom().await(bytes, need.isCollection(), reads.pinned(), done));
       Session session = job.client.session();
-      if (DraftRestart.isBlockedByOwnReads(session, reads, failure)
-          || (DraftRestart.isCrowdedOut(need, session.server().storage(), failure)
-              && !ChunkLimits.isCache(session.server()))) { // it could stop eviction
+      if (DraftRestart.isCrowdedOut(need, session.server().storage(), failure)
+          && !ChunkLimits.isCache(session.server())) { // it could stop eviction
         restartAsDraftIfPossible();
+      } else if (DraftRestart.isBlockedByOwnReads(session, reads, failure)
+          && DraftRestart.isPossible(session, job.spec, runner.txn().keyspace())) {
+        reads.end();
+        needsOtherShard =
+            awaitEnd(done -> services.memoryRoom().await(bytes, need.isCollection(), done)) == null;
       }
       return failure == null ? null : ErrorReplies.coldRead(failure);
     }
