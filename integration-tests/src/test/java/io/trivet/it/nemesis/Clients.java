@@ -19,6 +19,11 @@ final class Clients implements AutoCloseable {
 
   private static final int PATIENCE_MS = 1000;
   private static final int SHORT_PATIENCE_MS = 250;
+
+  /// FUNCTION LOAD reserves all shards, and still runs when its client has left. On a slow machine,
+  /// repeating it every second would build a backlog behind which every repetition times out.
+  private static final int LOAD_PATIENCE_MS = 20_000;
+
   private static final int PATIENCE_ROUND_TRIPS = 12;
   private static final long ENDS_WITHIN_MS = 30_000;
   private static final long INSISTS_FOR_MS = 60_000;
@@ -89,18 +94,19 @@ final class Clients implements AutoCloseable {
   /// Loads the library into all shards, and lets the clients call it from then on. Says whether
   /// that was acknowledged.
   boolean loadLibrary() throws InterruptedException {
-    boolean isLoaded = insist(List.of(Call.of(Verb.LOAD, Workload.ACCOUNTS.key(0))));
+    boolean isLoaded =
+        insist(List.of(Call.of(Verb.LOAD, Workload.ACCOUNTS.key(0))), LOAD_PATIENCE_MS);
     keys.hasLibrary(isLoaded);
     return isLoaded;
   }
 
   /// Reads all lists once more, up to one that nobody answers. Says whether all were read.
   boolean readAll() throws InterruptedException {
-    return insist(keys.lastReads());
+    return insist(keys.lastReads(), PATIENCE_MS);
   }
 
-  private boolean insist(List<Call> calls) throws InterruptedException {
-    LoggedClient client = client(0, PATIENCE_MS);
+  private boolean insist(List<Call> calls, int patienceMs) throws InterruptedException {
+    LoggedClient client = client(0, patienceMs);
     boolean[] isDone = {false};
     Thread.ofPlatform()
         .name("insisting")
