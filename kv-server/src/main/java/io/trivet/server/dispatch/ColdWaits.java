@@ -239,7 +239,7 @@ final class ColdWaits {
     wait.isPending = false;
     wait.failure = failure;
     client.resume();
-    if (waits.get(client) == wait && !wait.isPending && !wait.needsWorker) {
+    if (waits.get(client) == wait && !wait.isPending && !wait.needsWorker && !wait.needsDraft) {
       end(client); // refused, or it waits for something else now
     }
   }
