@@ -231,8 +231,10 @@ final class Resumption {
     if (!wait.equals(waiting) || nowNs - toldNs >= REMIND_NS) {
       toldNs = nowNs;
       LOG.error(
-          "no primary serves: {}. Start every node that still has its disk, or run `kv cluster"
-              + " recover` (`kv group recover` for a standalone group) to continue with the data that is left epoch={} reason={} nodes={}",
+          "no primary serves: {}. Start every node that still has its disk; if a missing node is"
+              + " running, check its load and its network. As a last resort, `kv cluster recover`"
+              + " (`kv group recover` for a standalone group) continues with the data that is left"
+              + " epoch={} reason={} nodes={}",
           wait.explanation(),
           promises.known().epoch(),
           wait.reason().code(),
