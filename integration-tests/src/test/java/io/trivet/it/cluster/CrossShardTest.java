@@ -95,6 +95,34 @@ final class CrossShardTest extends SharedCluster {
     }
   }
 
+  @Test
+  void aRequestThatWaitsForLongIsDroppedOnceItsClientHasLeft() throws IOException {
+    try (Wire holder = connect(2);
+        Wire observer = connect(2);
+        Wire paused = Wire.connect(nodes.port(3) + 3)) {
+      ask(paused, "CLIENT PAUSE 25000 WRITE");
+      holder.send(List.of("MSET", "{c}", "first", "{a}", "first"));
+      holder.flush();
+      awaitRunning(observer, 1);
+      try (Wire client = connect(2)) {
+        client.send(List.of("MSET", "{c}", "second", "{b}", "second"));
+        client.flush();
+        awaitRunning(observer, 2);
+      }
+
+      awaitRunning(observer, 1);
+      ask(paused, "CLIENT UNPAUSE");
+
+      assertThat(holder.read().text()).isEqualTo("OK");
+      assertThat(ask(observer, "MGET {b} {c}")).isEqualTo("[nil, \"first\"]");
+    }
+  }
+
+  private void awaitRunning(Wire observer, int count) {
+    String line = "cluster_transactions_running:" + count + "\r\n";
+    Patience.until(nodes::logs, () -> observer.call("INFO", "cluster").text().contains(line));
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void execFailsIfAKeyOfAnyShardHasChanged(int node) throws IOException {

@@ -209,6 +209,8 @@ final class CrossShardCall {
     if (blocking != null || session.isOtherNode()) {
       ending = Ending.RECALLED;
       tellHome(RunningCommand::cancel);
+    } else {
+      tellHome(RunningCommand::clientLeft);
     }
   }
 

@@ -85,6 +85,7 @@ final class Coordinator {
 
   void tick() {
     List.copyOf(attempts.values()).forEach(HomeAttempt::tick);
+    List.copyOf(requests).forEach(RunningRequest::tick);
   }
 
   /// Whether a request would be in doubt if the epoch ended now.

@@ -37,6 +37,11 @@ public interface CrossShardRequest {
     return true;
   }
 
+  /// Whether nobody waits for its reply. It is then cancelled if it has to wait for long.
+  default boolean hasClientLeft() {
+    return false;
+  }
+
   /// Whether it sets the placement rules, and so must run even if the shards disagree on them.
   default boolean changesRules() {
     return false;

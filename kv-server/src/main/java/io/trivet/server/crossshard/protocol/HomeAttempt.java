@@ -95,6 +95,11 @@ final class HomeAttempt implements Execution {
     return rounds > 1;
   }
 
+  /// Whether it is in a round that may wait for reservations.
+  boolean mayWait() {
+    return mayWait;
+  }
+
   /// Whether its writes may commit without any further action.
   boolean isDecided() {
     return state == State.DECIDED;

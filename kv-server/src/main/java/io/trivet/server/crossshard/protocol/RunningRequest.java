@@ -36,6 +36,10 @@ final class RunningRequest {
   /// A request fails once a shard has been short of heap this often, and for the longest wait.
   private static final int MOST_SHORTAGES = 16;
 
+  /// How long a request may wait without a break before it is cancelled for having no client. It
+  /// outlasts a failover, so the write of a client that sends and closes is still applied.
+  private static final long MAX_WAIT_WITHOUT_CLIENT_NS = MILLISECONDS.toNanos(5_000);
+
   /// Results that have yet to arrive are of unknown size, so a retry asks for this many times more.
   private static final int RESULT_GROWTH = 4;
 
@@ -57,6 +61,7 @@ final class RunningRequest {
   private int shortages;
   private long waitsForHeapUntilNs;
   private long pauseNs = FIRST_PAUSE_NS;
+  private long lastSeenExecutingNs;
 
   /// Null until a shard has been unavailable.
   private @Nullable Long givesUpAtNs;
@@ -68,6 +73,7 @@ final class RunningRequest {
     this.coordinator = coordinator;
     this.request = request;
     this.startedNs = context.nowNs();
+    this.lastSeenExecutingNs = startedNs;
     claims.addLater(request.claims());
   }
 
@@ -275,6 +281,17 @@ final class RunningRequest {
           .monitor()
           .prefixes()
           .add(keys, requests, context.environment.wallMs().getAsLong());
+    }
+  }
+
+  /// Without this limit, clients that time out, reconnect and retry would queue ever more requests.
+  void tick() {
+    if (attempt != null && !attempt.mayWait()) {
+      lastSeenExecutingNs = context.nowNs();
+    } else if (!hasEnded
+        && request.hasClientLeft()
+        && context.isDue(lastSeenExecutingNs + MAX_WAIT_WITHOUT_CLIENT_NS)) {
+      cancel();
     }
   }
 

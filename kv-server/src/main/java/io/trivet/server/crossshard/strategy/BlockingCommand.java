@@ -256,6 +256,11 @@ final class BlockingCommand implements BatchMember, RunningCommand {
   }
 
   @Override
+  public void clientLeft() {
+    cancel();
+  }
+
+  @Override
   public void withdraw() {
     isWithdrawn = true;
     if (isSleeping()) {

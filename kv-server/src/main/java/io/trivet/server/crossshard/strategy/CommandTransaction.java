@@ -51,6 +51,7 @@ final class CommandTransaction implements BatchMember {
   private final @Nullable SharedScript sharedScript;
   private boolean hasScript;
   private boolean needsOneRound = true;
+  private boolean hasClientLeft;
   private Reply reply = Reply.NONE;
 
   CommandTransaction(
@@ -188,6 +189,15 @@ final class CommandTransaction implements BatchMember {
   @Override
   public boolean waitsForShards() {
     return !isBatch();
+  }
+
+  void clientLeft() {
+    hasClientLeft = true;
+  }
+
+  @Override
+  public boolean hasClientLeft() {
+    return hasClientLeft;
   }
 
   private boolean isBatch() {

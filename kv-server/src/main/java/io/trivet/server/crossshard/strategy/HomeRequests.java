@@ -58,6 +58,11 @@ public final class HomeRequests {
       }
 
       @Override
+      public void clientLeft() {
+        transaction.clientLeft();
+      }
+
+      @Override
       public void withdraw() {
         cancel();
       }
