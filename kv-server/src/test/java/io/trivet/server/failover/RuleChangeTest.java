@@ -23,31 +23,35 @@ final class RuleChangeTest {
 
   @Test
   void nodePortsAnswerEveryRequestWhileRulesChange() {
-    TestSeeds.required(1)
-        .forEach(seed -> {
-          SimLedgers ledgers = new SimLedgers(seed, SimPlant.NONE);
-          SimRuleChanges rules = new SimRuleChanges(ledgers.cluster);
-          SimSeeds.run(
-              RuleChangeTest.class,
-              seed,
-              () -> {
-                ledgers.simulation.runWith(
-                    () -> {
-                      rules.start();
-                      ledgers.simulation.pass(4_000 * MS);
-                      rules.stop();
-                    },
-                    () -> changes += rules.finish());
-                return rules;
-              });
-          assertThat(ledgers.machines.history.requests())
-              .filteredOn(request -> request.firstKey().toString().startsWith("job:"))
-              .isNotEmpty()
-              .extracting(request -> request.error)
-              .as("seed %d", seed)
-              .containsOnly("");
-        });
+    TestSeeds.required(1).forEach(this::changeUnderLoad);
+    for (long seed = 1; changes == 0 && seed < 10 && !TestSeeds.isReplay(); seed++) {
+      changeUnderLoad(seed); // some seeds commit none
+    }
     assertThat(changes > 0 || TestSeeds.isReplay()).as("a change was committed").isTrue();
+  }
+
+  private void changeUnderLoad(long seed) {
+    SimLedgers ledgers = new SimLedgers(seed, SimPlant.NONE);
+    SimRuleChanges rules = new SimRuleChanges(ledgers.cluster);
+    SimSeeds.run(
+        RuleChangeTest.class,
+        seed,
+        () -> {
+          ledgers.simulation.runWith(
+              () -> {
+                rules.start();
+                ledgers.simulation.pass(4_000 * MS);
+                rules.stop();
+              },
+              () -> changes += rules.finish());
+          return rules;
+        });
+    assertThat(ledgers.machines.history.requests())
+        .filteredOn(request -> request.firstKey().toString().startsWith("job:"))
+        .isNotEmpty()
+        .extracting(request -> request.error)
+        .as("seed %d", seed)
+        .containsOnly("");
   }
 
   /// A watch is open nearly all the time, and the rule moves about half of the keys.
