@@ -176,12 +176,18 @@ final class HomeAttempt implements Execution {
   }
 
   private void whenIdle(Runnable call) {
-    context.run(() -> {
-      if (state != State.ENDED) {
-        Invariant.check(state == State.IDLE, "one round at a time", id.home(), rounds);
-        call.run();
-      }
-    });
+    Runnable event =
+        () -> {
+          if (state != State.ENDED) {
+            Invariant.check(state == State.IDLE, "one round at a time", id.home(), rounds);
+            call.run();
+          }
+        };
+    if (rounds == 0 || isLastRound) {
+      context.run(event);
+    } else {
+      context.runOrYield(event); // rounds within home wait for no message, however many follow
+    }
   }
 
   private void startRound(

@@ -22,6 +22,9 @@ final class ShardContext {
   /// Added while pauses are expected. A retry would repeat the work that has caused them.
   private static final long PAUSE_NS = MILLISECONDS.toNanos(5_000);
 
+  /// After events have used the thread for so long, further rounds let it serve its other clients.
+  private static final long SLICE_NS = MILLISECONDS.toNanos(2);
+
   final ShardEnvironment environment;
 
   /// Leads from this shard to itself.
@@ -44,6 +47,7 @@ final class ShardContext {
   private final ArrayDeque<Runnable> events = new ArrayDeque<>();
 
   private boolean isHandling;
+  private long handlingSinceNs;
   private boolean isClosed;
 
   /// @param receiver handles the messages that this shard sends to itself
@@ -90,12 +94,22 @@ final class ShardContext {
       return;
     }
     isHandling = true;
+    handlingSinceNs = nowNs();
     try {
       for (Runnable next = events.poll(); next != null; next = events.poll()) {
         next.run();
       }
     } finally {
       isHandling = false;
+    }
+  }
+
+  /// Like [#run], but after the thread's next I/O if the current events have taken long.
+  void runOrYield(Runnable event) {
+    if (isHandling && isDue(handlingSinceNs + SLICE_NS)) {
+      runAfter(0, event); // a plain task would run before the next I/O
+    } else {
+      run(event);
     }
   }
 

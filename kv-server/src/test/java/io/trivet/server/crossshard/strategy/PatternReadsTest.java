@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.server.crossshard.protocol.Claim;
 import io.trivet.server.crossshard.protocol.Step;
 import io.trivet.server.crossshard.protocol.TransactionMessage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -55,6 +56,41 @@ final class PatternReadsTest {
           .contains("shard")
           .anyMatch(key -> key.startsWith("a:"))
           .noneMatch(key -> key.startsWith("b:"));
+    }
+  }
+
+  /// Its rounds need no message, so nothing else would return to the event loop.
+  @Test
+  void aSortOfKeysAtItsHomeLetsTheEventLoopServeOthers() {
+    try (ThreeShards cluster = new ThreeShards()) {
+      cluster.local(
+          "RPUSH {b}users"
+              + IntStream.range(0, 60_000).mapToObj(i -> " " + i).collect(Collectors.joining()));
+      cluster.shard(1).nsPerClockRead = 1_000_000;
+      List<Long> turnsMs = new ArrayList<>(List.of(cluster.clock.wallMs()));
+
+      var sort = cluster.start(1, "SORT_RO {b}users BY {b}rank:* LIMIT 0 1");
+      takeTurns(cluster, sort, turnsMs);
+      cluster.settle();
+
+      assertThat(sort.text()).isEqualTo("0");
+      long totalMs = turnsMs.getLast() - turnsMs.getFirst();
+      assertThat(
+              IntStream.range(1, turnsMs.size())
+                  .mapToLong(i -> turnsMs.get(i) - turnsMs.get(i - 1))
+                  .max()
+                  .orElseThrow())
+          .isLessThan(totalMs / 4);
+    }
+  }
+
+  private static void takeTurns(ThreeShards cluster, ThreeShards.Started sort, List<Long> turnsMs) {
+    long nowMs = cluster.clock.wallMs();
+    if (nowMs != turnsMs.getLast()) {
+      turnsMs.add(nowMs);
+    }
+    if (sort.answer == null) {
+      cluster.shard(1).after(0, () -> takeTurns(cluster, sort, turnsMs));
     }
   }
 

@@ -56,6 +56,7 @@ final class ShardFixture implements ShardLog, AgentScheduler {
   private long sequence;
   int epoch;
   boolean isDurable = true;
+  long nsPerClockRead; // lets the protocol's work take time
   RequestMemory results = new RequestMemory(1 << 30); // the branches get it with the next epoch
   ShardTransactions transactions;
   HomeRequests requests;
@@ -154,6 +155,7 @@ final class ShardFixture implements ShardLog, AgentScheduler {
 
   @Override
   public long nowNs() {
+    node.clock().advanceNs(nsPerClockRead);
     return node.clock().monotonicNs();
   }
 
