@@ -26,7 +26,6 @@ final class Replies {
   private static final Pattern INTERRUPTED =
       Pattern.compile("was rolled back: it (ran|read from disk) too long");
   private static final Duration SCRIPT_GRACE = Duration.ofSeconds(1);
-  private static final Duration TRANSACTION_LIMIT = Duration.ofSeconds(30);
   private static final Pattern UNAVAILABLE = Pattern.compile("SHARDDOWN|CLUSTERDOWN|LOADING");
 
   private Replies() {}
@@ -89,12 +88,6 @@ final class Replies {
       // The table of LCS grows with the product of both lengths.
       return scenario.exceedsMemory()
           || (command.name().equals("lcs") && scenario.data() != Data.SMALL);
-    }
-    if (reply.text().contains("took too long for a transaction")) {
-      // Hundreds of thousands of lookups by patterns, on nodes without the optimizing compiler.
-      return command.name().startsWith("sort")
-          && scenario.data() == Data.MANY_ELEMENTS
-          && elapsed.compareTo(TRANSACTION_LIMIT) >= 0;
     }
     if (INTERRUPTED.matcher(reply.text()).find()) {
       // Each event ends an epoch or stops a node. A script may delay that, but a branch may not.
