@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -157,9 +158,19 @@ final class TlsRolloutTest {
 
   private void join(String lines) throws IOException {
     start(4, lines);
-    await(2, "leader:", "CLUSTER", "PROGRESS");
-    assertThat(ask(2, "CLUSTER", "APPLY", "ADD-NODE", offer())).contains("result:applied");
+    assertThat(addNode(offer())).contains("result:applied");
     await(4, "value", "GET", "key");
+  }
+
+  /// Retries while the map has no leader, as `kv cluster` does. Waiting for a leader first is not
+  /// enough: it can still step down shortly after two voters have restarted.
+  private String addNode(String offer) throws IOException {
+    AtomicReference<String> reply = new AtomicReference<>("");
+    RunningServer.await(() -> {
+      reply.set(ask(2, "CLUSTER", "APPLY", "ADD-NODE", offer));
+      return !reply.get().startsWith("TRYAGAIN");
+    });
+    return reply.get();
   }
 
   private String offer() {
