@@ -32,3 +32,11 @@ def build(launcher):
     else:
         name = match[0] if (match := re.search(r"\b[0-9a-f]{7,40}$", path.parent.name)) else UNNAMED
     return Program(name, str(path))
+
+
+def require_class_cache(launcher):
+    """Without its cache, a build starts and warms up more slowly than it does for its users."""
+    root = Path(launcher).resolve().parent
+    for cache in (root / "kv.aot", root / "kv-cli/target/kv.aot"):
+        if cache.exists() and cache.stat().st_size == 0:
+            raise Failure(f"the class cache {cache} is empty. Delete it, so that the launcher creates it again")
