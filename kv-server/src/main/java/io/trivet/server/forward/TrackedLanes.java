@@ -39,6 +39,7 @@ final class TrackedLanes implements Lane.Owner {
   /// Those that the shards know of, and would refuse a second time.
   private Set<Bytes> prefixes = Set.of();
 
+  private boolean isConfigured;
   private boolean isClosed;
 
   TrackedLanes(Client client, LaneLoop loop, PendingRequests pending, Tracker tracker) {
@@ -54,6 +55,7 @@ final class TrackedLanes implements Lane.Owner {
     prefixes = Set.copyOf(tracker.prefixes());
     lanes.values().forEach(lane -> prepare(lane, tracking(added)));
     coverAllIfBroadcast();
+    isConfigured = true;
   }
 
   private void coverAllIfBroadcast() {
@@ -77,7 +79,12 @@ final class TrackedLanes implements Lane.Owner {
         new Target.Primary(shard),
         target -> {
           Lane lane = new Lane(loop, target, protocol, this);
-          prepare(lane, tracking(tracker.prefixes()));
+          Request request = tracking(tracker.prefixes());
+          if (isConfigured) { // with BCAST, only after a split
+            pending.prepare(lane, request, reply -> preparedLate(lane, reply));
+          } else {
+            prepare(lane, request);
+          }
           return lane;
         });
   }
@@ -143,9 +150,13 @@ final class TrackedLanes implements Lane.Owner {
     }
   }
 
-  /// With BCAST the client may have read over other connections while nothing was tracked.
   private void resumed(Lane lane, WholeReply reply) {
     interrupted.remove(lane);
+    preparedLate(lane, reply);
+  }
+
+  /// With BCAST the client may have read over other connections while nothing was tracked.
+  private void preparedLate(Lane lane, WholeReply reply) {
     prepared(lane, reply);
     if (!isClosed && !lane.isObsolete() && tracker.options().mode() == Mode.BCAST) {
       tracker.pass(null);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.redis.RedisTalk;
+import io.trivet.server.view.PauseControl;
 import io.trivet.server.view.TrafficFacts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -182,27 +183,50 @@ final class SplitRoutingTest {
     assertThat(client.askAll(List.of("MULTI", "INCR " + high, "EXEC"))).endsWith("(nil)");
   }
 
-  @Test
-  void broadcastTrackingExtendsToTheChild() throws IOException {
-    String high = members.keyOfHalf(2, true);
+  /// The client may cache a value that changes before the child tracks, so it must flush its cache
+  /// afterwards. A redirected invalidation does not wait for the client's pending replies.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void broadcastTrackingExtendsToTheChild(int shard) throws IOException {
+    String low = members.keyOfHalf(shard, false);
+    String high = members.keyOfHalf(shard, true);
+    NodeFixture parent = members.member(shard, shard).node();
     try (RedisTalk told = members.talk()) {
       String id = told.ask("CLIENT", "ID");
       told.ask("SUBSCRIBE", "__redis__:invalidate");
       client.ask("CLIENT", "TRACKING", "ON", "BCAST", "REDIRECT", id);
 
-      NodeFixture child = members.split(2);
-      members.announceSplit(2);
-      await(() -> child.access().clients().tracking().clientCount() == 1);
-      child.connect().ask("SET", high, "1");
+      NodeFixture child = members.split(shard);
+      child.access().pauses().pause(PauseControl.Scope.ALL, LiveMembers.PATIENCE_MS);
+      awaitTrackingClients(parent, 0);
+      members.announceSplit(shard);
+      awaitTrackingClients(parent, 1);
+      parent.connect().ask("SET", low, "1");
+      assertThat(flushesBeforeInvalidation(told, low)).isPositive();
 
-      String message = told.next();
-      assertThat(message).endsWith("(nil)]");
-      while (message.endsWith("(nil)]")) {
-        message = told.next();
-      }
-      assertThat(message).endsWith("[" + high + "]]");
+      child.access().pauses().unpause();
+      awaitTrackingClients(child, 1);
+      child.connect().ask("SET", high, "1");
+      assertThat(flushesBeforeInvalidation(told, high)).as("flushes for the child").isOne();
       assertThat(client.ask("GET", high)).isEqualTo("1");
     }
+  }
+
+  /// The count changes while CLIENT TRACKING runs, so this also waits for the command's end.
+  private void awaitTrackingClients(NodeFixture member, int count) {
+    await(() -> member.access().clients().tracking().clientCount() == count);
+    members.port().listener().passLoops().join();
+  }
+
+  private static int flushesBeforeInvalidation(RedisTalk subscriber, String key)
+      throws IOException {
+    int flushes = 0;
+    String message = subscriber.next();
+    for (; message.endsWith("(nil)]"); message = subscriber.next()) {
+      flushes++;
+    }
+    assertThat(message).endsWith("[" + key + "]]");
+    return flushes;
   }
 
   @ParameterizedTest
