@@ -96,7 +96,6 @@ final class ClusterTierIT {
     cluster.start(4);
     cluster.done("replace-node @1 n2 @4 --yes");
     cluster.awaitWhole();
-    tolerateSlowStore(1, 3, 4);
     data.verify(cluster.port(4));
     assertThat(Tool.tier("status", cluster.address(1)).success()).doesNotContain("forget");
 
@@ -330,16 +329,7 @@ final class ClusterTierIT {
     Patience.until(() -> "the acknowledged write", () -> third.ask("HGET hash0 f0").equals("new"));
     third.run("HSET hash0 f0 " + ColdData.value(0));
     cluster.awaitWhole();
-    tolerateSlowStore(1, 2, 3);
     data.verify(cluster.port(3));
-  }
-
-  /// SeaweedFS shares its cores with the nodes, so it can exceed the default timeout when
-  /// [ColdData#verify(int)] starts its parallel reads.
-  private void tolerateSlowStore(int... nodes) throws IOException {
-    for (int node : nodes) {
-      new TestSite(cluster.port(node)).run("CONFIG SET tier-timeout-ms 20000");
-    }
   }
 
   /// A standby keeps values on its disk for some seconds after they count as remote bytes.
